@@ -89,7 +89,7 @@ const leftOut = byForm({
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
-    'test/kubernetes/with-api-server/{nameserver-change,older-crds,replication-rules}.test.ts',
+    'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',
     'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',
     'test/kubernetes/with-api-server/cluster-{alerts,changes,monitoring,renewal,turns}.test.ts',
     'test/kubernetes/with-api-server/operator-{neighbours,outage,unlucky}.test.ts',

@@ -51,6 +51,338 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                userName:
+                  type: string
+                  pattern: ^[A-Za-z0-9_.@%|+=-]+$
+                  maxLength: 128
+                type:
+                  type: string
+                  default: Normal
+                  enum:
+                    - Normal
+                    - Super
+                    - TenantAdmin
+                tenant:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                enabled:
+                  type: boolean
+                  default: true
+                serviceAccountName:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+                oidc:
+                  type: object
+                  properties:
+                    issuer:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    subject:
+                      type: string
+                      pattern: ^\S(.*\S)?$
+                      maxLength: 255
+                  required:
+                    - issuer
+                    - subject
+                certificateSubject:
+                  type: string
+                  pattern: ^\S(.*\S)?$
+                  maxLength: 255
+                password:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                    secretName:
+                      type: string
+                    overlap:
+                      type: string
+                      default: 24h
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                policies:
+                  type: array
+                  default: []
+                  maxItems: 500
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - resource
+                  items:
+                    type: object
+                    properties:
+                      resource:
+                        type: string
+                        pattern: ^(\*|(Cluster|Namespace|Topic|Group):([^*\s]+\*?|\*))$
+                        maxLength: 300
+                      actions:
+                        type: array
+                        minItems: 1
+                        maxItems: 8
+                        items:
+                          type: string
+                          enum:
+                            - All
+                            - Pub
+                            - Sub
+                            - Create
+                            - Update
+                            - Delete
+                            - Get
+                            - List
+                        x-kubernetes-list-type: atomic
+                      decision:
+                        type: string
+                        default: Allow
+                        enum:
+                          - Allow
+                          - Deny
+                      sourceIps:
+                        type: array
+                        default: []
+                        maxItems: 100
+                        items:
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
+                    required:
+                      - resource
+                      - actions
+                quota:
+                  type: object
+                  properties:
+                    sendMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    connections:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                deletionPolicy:
+                  type: string
+                  default: Delete
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.oidc) || !has(self.serviceAccountName) && self.oidc.issuer != 'kubernetes'"
+                  message: for a service account, set only `serviceAccountName`
+                  reason: FieldValueForbidden
+                  fieldPath: .oidc
+                - rule: self.type != 'Super' || !has(self.clusterRef.__namespace__)
+                  message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
+                  reason: FieldValueForbidden
+                  fieldPath: .type
+                - rule: "!has(self.tenant) || self.type != 'Super'"
+                  message: "a user of a tenant cannot be Super; use `type: TenantAdmin`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tenant
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                userName:
+                  type: string
+                  maxLength: 253
+                tenant:
+                  type: string
+                  maxLength: 253
+                secretName:
+                  type: string
+                  maxLength: 253
+                configMapName:
+                  type: string
+                  maxLength: 253
+                rotation:
+                  type: object
+                  properties:
+                    step:
+                      type: string
+                      enum:
+                        - Announcing
+                        - Retiring
+                    until:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - step
+                    - until
+                passwordRequest:
+                  type: object
+                  properties:
+                    hash:
+                      type: string
+                      maxLength: 64
+                    pendingSince:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - hash
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: size(self.metadata.name) <= 128
+              message: expected at most 128 characters
+              reason: FieldValueForbidden
+              fieldPath: .metadata.name
+            - rule: "has(self.spec.userName) ? (has(oldSelf.spec.userName) ? self.spec.userName == oldSelf.spec.userName : self.spec.userName == self.metadata.name) : (!has(oldSelf.spec.userName) || oldSelf.spec.userName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.userName
+          description: A user of a cluster, with its password and its access rules. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: User
+          type: string
+          jsonPath: .status.userName
+        - name: Type
+          type: string
+          jsonPath: .spec.type
+        - name: Secret
+          type: string
+          jsonPath: .status.secretName
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Tenant
+          type: string
+          jsonPath: .status.tenant
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: A user of a cluster, with its password and its access rules.
           required:
             - spec

@@ -63,6 +63,3825 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                dashboard:
+                  type: object
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    readOnly:
+                      type: boolean
+                      default: false
+                    service:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: ClusterIP
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                    ingress:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        path:
+                          type: string
+                          default: /
+                          pattern: ^/([-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*/?)*$
+                          maxLength: 253
+                        className:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        tlsSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                      required:
+                        - host
+                    route:
+                      type: object
+                      properties:
+                        gateway:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                            namespace:
+                              type: string
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              maxLength: 63
+                            sectionName:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        host:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        path:
+                          type: string
+                          default: /
+                          pattern: ^/([-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*/?)*$
+                          maxLength: 253
+                      required:
+                        - gateway
+                        - host
+                    publicUrl:
+                      type: string
+                      pattern: ^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?(/[-a-zA-Z0-9_./~]*)?$
+                      maxLength: 1024
+                    trustedProxies:
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}(/(3[0-2]|[12][0-9]|[1-9]))?|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}(/[1-9][0-9]{0,2})?)$
+                        maxLength: 64
+                      x-kubernetes-list-type: atomic
+                    accountsSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    oidc:
+                      type: object
+                      properties:
+                        issuer:
+                          type: string
+                          pattern: ^https://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?(/[-a-zA-Z0-9_./~]*)?$
+                          maxLength: 1024
+                        clientId:
+                          type: string
+                          minLength: 1
+                          maxLength: 1024
+                        clientSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        scopes:
+                          type: array
+                          minItems: 1
+                          maxItems: 32
+                          items:
+                            type: string
+                            pattern: ^[!-~]+$
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                        rolesClaim:
+                          type: string
+                          minLength: 1
+                          maxLength: 1024
+                      required:
+                        - issuer
+                        - clientId
+                    traceUrl:
+                      type: string
+                      pattern: ^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?/[!-~]*[{]traceId[}][!-~]*$
+                      maxLength: 2048
+                    config:
+                      type: object
+                      default: {}
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    probes:
+                      type: object
+                      default: {}
+                      properties:
+                        startup:
+                          type: object
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              default: 1
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              default: 600
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              default: 5
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              default: 10
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              default: 6
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      default: {}
+                      properties:
+                        labels:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          default: {}
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          default: 30
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      default: {}
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                tls:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      properties:
+                        type:
+                          type: string
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                    clientAuth:
+                      type: string
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    dnsNames:
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    overlap:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                auth:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                    logOnly:
+                      type: boolean
+                    adminSecretName:
+                      type: string
+                    serviceAccounts:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        audience:
+                          type: string
+                          pattern: ^[A-Za-z0-9]\S*$
+                          maxLength: 255
+                    issuers:
+                      type: array
+                      maxItems: 15
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          url:
+                            type: string
+                            pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[^?#\s]*)?$
+                            maxLength: 255
+                          audience:
+                            type: string
+                            pattern: ^[A-Za-z0-9]\S*$
+                            maxLength: 255
+                          caSecretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    overlap:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                external:
+                  type: object
+                  properties:
+                    type:
+                      type: string
+                      enum:
+                        - NodePort
+                        - LoadBalancer
+                    host:
+                      type: string
+                      pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                      maxLength: 200
+                    ports:
+                      type: array
+                      maxItems: 2049
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          port:
+                            type: integer
+                            minimum: 1
+                            maximum: 65535
+                        required:
+                          - name
+                          - port
+                    annotations:
+                      type: object
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    sourceRanges:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: string
+                        pattern: ^[0-9a-fA-F.:]+/[0-9]{1,3}$
+                        maxLength: 50
+                      x-kubernetes-list-type: atomic
+                    trafficPolicy:
+                      type: string
+                      enum:
+                        - Cluster
+                        - Local
+                    allowUnauthenticated:
+                      type: boolean
+                  required:
+                    - type
+                tiering:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    diskHours:
+                      type: integer
+                      minimum: 0
+                      maximum: 8760
+                    cacheSize:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    historyReplicas:
+                      type: integer
+                      minimum: 0
+                      maximum: 9
+                    discard:
+                      type: boolean
+                  required:
+                    - s3
+                encryption:
+                  type: object
+                  properties:
+                    secretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                backup:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    schedule:
+                      type: string
+                      pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                      maxLength: 253
+                    retentionDays:
+                      type: integer
+                      minimum: 1
+                      maximum: 3650
+                    prune:
+                      type: boolean
+                    suspend:
+                      type: boolean
+                    requestedAt:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                restore:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    cluster:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    id:
+                      type: string
+                      pattern: ^[-a-zA-Z0-9]+$
+                      maxLength: 40
+                    until:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                    - cluster
+                site:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    other:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        namespace:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        host:
+                          type: string
+                          pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                          maxLength: 200
+                        ports:
+                          type: array
+                          maxItems: 2049
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                maxLength: 63
+                              port:
+                                type: integer
+                                minimum: 1
+                                maximum: 65535
+                            required:
+                              - name
+                              - port
+                      required:
+                        - name
+                    bytesPerSecond:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    primary:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    generation:
+                      type: integer
+                      minimum: 0
+                      maximum: 1000000
+                    secretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - name
+                    - other
+                    - primary
+                    - secretName
+                monitoring:
+                  type: object
+                  default: {}
+                  properties:
+                    podMonitor:
+                      type: string
+                      default: Auto
+                      enum:
+                        - Auto
+                        - Enabled
+                        - Disabled
+                    prometheusRule:
+                      type: string
+                      default: Auto
+                      enum:
+                        - Auto
+                        - Enabled
+                        - Disabled
+                    dashboards:
+                      type: boolean
+                      default: false
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                    tracePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                    clientMetrics:
+                      type: boolean
+                  required:
+                    - endpoint
+                networkPolicy:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                    clients:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    dashboard:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    monitoring:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                allowedNamespaces:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    maxLength: 63
+                  x-kubernetes-list-type: atomic
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+                nameServer:
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('listenPort' in self.config)"
+                      message: "listenPort is rendered from the spec: it is always 9876; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.listenPort
+                    - rule: "!has(self.config) || !('externalListenPort' in self.config)"
+                      message: "externalListenPort is rendered from the spec: use `external`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.externalListenPort
+                    - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
+                      message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.externalBrokerAddresses
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
+                      message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.kvConfigPath
+                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.configStorePath
+                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.rocketmqHome
+                    - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
+                      message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.enableControllerInNamesrv
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      minimum: 1
+                      maximum: 9
+                    storage:
+                      type: object
+                      properties:
+                        size:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          maxLength: 253
+                        migrate:
+                          type: boolean
+                        volumeAttributesClassName:
+                          type: string
+                        accessModes:
+                          type: array
+                          minItems: 1
+                          maxItems: 3
+                          items:
+                            type: string
+                            enum:
+                              - ReadWriteOnce
+                              - ReadWriteOncePod
+                              - ReadWriteMany
+                          x-kubernetes-list-type: atomic
+                        retention:
+                          type: object
+                          properties:
+                            whenDeleted:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                            whenScaled:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                        ephemeral:
+                          type: object
+                          properties:
+                            sizeLimit:
+                              type: string
+                              pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              maxLength: 32
+                    service:
+                      type: object
+                      properties:
+                        type:
+                          type: string
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                    external:
+                      type: object
+                      properties:
+                        brokers:
+                          type: array
+                          maxItems: 2049
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                pattern: ^[^=;,\s]+$
+                                maxLength: 127
+                              address:
+                                type: string
+                                pattern: ^([^:=;,\s]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                                maxLength: 300
+                          x-kubernetes-list-type: atomic
+                    config:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                            issuerRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                  maxLength: 63
+                                group:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        clientAuth:
+                          type: string
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                        clientCaSecretName:
+                          type: string
+                        serverName:
+                          type: string
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        logOnly:
+                          type: boolean
+                        adminSecretName:
+                          type: string
+                        issuersSecretName:
+                          type: string
+                        serverSecretName:
+                          type: string
+                    spread:
+                      type: object
+                      properties:
+                        zone:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                        after:
+                          type: string
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                    probes:
+                      type: object
+                      properties:
+                        startup:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                controller:
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                      message: expected a time from 400ms to 10m
+                      reason: FieldValueForbidden
+                      fieldPath: .heartbeatTimeout
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('controllerType' in self.config)"
+                      message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerType
+                    - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
+                      message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerDLegerGroup
+                    - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
+                      message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerDLegerPeers
+                    - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
+                      message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerDLegerSelfId
+                    - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
+                      message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.jraftGroupId
+                    - rule: "!has(self.config) || !('jraftServerId' in self.config)"
+                      message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.jraftServerId
+                    - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
+                      message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.jraftInitConf
+                    - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
+                      message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerStorePath
+                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.configStorePath
+                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.rocketmqHome
+                    - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
+                      message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.enableElectUncleanMaster
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      enum:
+                        - 1
+                        - 3
+                        - 5
+                    storage:
+                      type: object
+                      properties:
+                        size:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          maxLength: 253
+                        migrate:
+                          type: boolean
+                        volumeAttributesClassName:
+                          type: string
+                        accessModes:
+                          type: array
+                          minItems: 1
+                          maxItems: 3
+                          items:
+                            type: string
+                            enum:
+                              - ReadWriteOnce
+                              - ReadWriteOncePod
+                              - ReadWriteMany
+                          x-kubernetes-list-type: atomic
+                        retention:
+                          type: object
+                          properties:
+                            whenDeleted:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                            whenScaled:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                        ephemeral:
+                          type: object
+                          properties:
+                            sizeLimit:
+                              type: string
+                              pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              maxLength: 32
+                    electionTimeout:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    heartbeatTimeout:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    profile:
+                      type: string
+                      enum:
+                        - Standard
+                        - Fast
+                    config:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                            issuerRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                  maxLength: 63
+                                group:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        clientAuth:
+                          type: string
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                        clientCaSecretName:
+                          type: string
+                        serverName:
+                          type: string
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        logOnly:
+                          type: boolean
+                        adminSecretName:
+                          type: string
+                        issuersSecretName:
+                          type: string
+                        serverSecretName:
+                          type: string
+                    telemetry:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                          maxLength: 300
+                        headersSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        metrics:
+                          type: boolean
+                    spread:
+                      type: object
+                      properties:
+                        zone:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                        after:
+                          type: string
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                    probes:
+                      type: object
+                      properties:
+                        startup:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                proxy:
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                      message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.namesrvAddr
+                    - rule: "!has(self.config) || !('proxyMode' in self.config)"
+                      message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.proxyMode
+                    - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
+                      message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.grpcServerPort
+                    - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
+                      message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingListenPort
+                    - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
+                      message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingAccessAddr
+                    - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
+                      message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingAccessPort
+                    - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
+                      message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsTestModeEnable
+                    - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
+                      message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsCertPath
+                    - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
+                      message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsKeyPath
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      minimum: 0
+                      maximum: 1000
+                    listeners:
+                      type: object
+                      properties:
+                        grpc:
+                          type: object
+                          properties:
+                            port:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            nodePort:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            service:
+                              type: object
+                              properties:
+                                type:
+                                  type: string
+                                  enum:
+                                    - ClusterIP
+                                    - NodePort
+                                    - LoadBalancer
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                            advertised:
+                              type: string
+                              pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                              maxLength: 1024
+                            route:
+                              type: object
+                              properties:
+                                gateway:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                    namespace:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      maxLength: 63
+                                    sectionName:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                                kind:
+                                  type: string
+                                  enum:
+                                    - TLSRoute
+                                    - TCPRoute
+                                    - GRPCRoute
+                                host:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        remoting:
+                          type: object
+                          properties:
+                            enabled:
+                              type: boolean
+                            port:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            nodePort:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            service:
+                              type: object
+                              properties:
+                                type:
+                                  type: string
+                                  enum:
+                                    - ClusterIP
+                                    - NodePort
+                                    - LoadBalancer
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                            advertised:
+                              type: string
+                              pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                              maxLength: 1024
+                            route:
+                              type: object
+                              properties:
+                                gateway:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                    namespace:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      maxLength: 63
+                                    sectionName:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                    config:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                            issuerRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                  maxLength: 63
+                                group:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        clientAuth:
+                          type: string
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                        clientCaSecretName:
+                          type: string
+                    brokerTls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Permissive
+                            - Enforcing
+                        secretName:
+                          type: string
+                        serverName:
+                          type: string
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        logOnly:
+                          type: boolean
+                        adminSecretName:
+                          type: string
+                        issuersSecretName:
+                          type: string
+                        serverSecretName:
+                          type: string
+                    telemetry:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                          maxLength: 300
+                        headersSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        metrics:
+                          type: boolean
+                        tracePercent:
+                          type: integer
+                          minimum: 0
+                          maximum: 100
+                        clientMetrics:
+                          type: boolean
+                    probes:
+                      type: object
+                      properties:
+                        startup:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                    autoscaled:
+                      type: boolean
+                brokerSets:
+                  type: array
+                  minItems: 1
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    x-kubernetes-validations:
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
+                        message: "with `election: DLedger`, a group has 3 or 5 brokers"
+                        reason: FieldValueForbidden
+                        fieldPath: .replicas
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.durability) || self.durability == 'Quorum'"
+                        message: "with `election: DLedger`, a majority always holds a message: say Quorum"
+                        reason: FieldValueForbidden
+                        fieldPath: .durability
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.restore)"
+                        message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
+                        reason: FieldValueForbidden
+                        fieldPath: .restore
+                      - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
+                        message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerClusterName
+                      - rule: "!has(self.config) || !('brokerName' in self.config)"
+                        message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerName
+                      - rule: "!has(self.config) || !('brokerId' in self.config)"
+                        message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerId
+                      - rule: "!has(self.config) || !('brokerRole' in self.config)"
+                        message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerRole
+                      - rule: "!has(self.config) || !('brokerIP1' in self.config)"
+                        message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerIP1
+                      - rule: "!has(self.config) || !('brokerIP2' in self.config)"
+                        message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerIP2
+                      - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                        message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.bindAddress
+                      - rule: "!has(self.config) || !('listenPort' in self.config)"
+                        message: "listenPort is rendered from the spec: it is always 10911; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.listenPort
+                      - rule: "!has(self.config) || !('managementPort' in self.config)"
+                        message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.managementPort
+                      - rule: "!has(self.config) || !('haListenPort' in self.config)"
+                        message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.haListenPort
+                      - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                        message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.namesrvAddr
+                      - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
+                        message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.fetchNamesrvAddrByAddressServer
+                      - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
+                        message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathRootDir
+                      - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
+                        message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathCommitLog
+                      - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
+                        message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathConsumeQueue
+                      - rule: "!has(self.config) || !('storePathIndex' in self.config)"
+                        message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathIndex
+                      - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
+                        message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storeCheckpoint
+                      - rule: "!has(self.config) || !('abortFile' in self.config)"
+                        message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.abortFile
+                      - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
+                        message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerConfigPath
+                      - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                        message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.rocketmqHome
+                      - rule: "!has(self.config) || !('brokerPermission' in self.config)"
+                        message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerPermission
+                      - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
+                        message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.enableControllerMode
+                      - rule: "!has(self.config) || !('controllerAddr' in self.config)"
+                        message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.controllerAddr
+                      - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
+                        message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.fetchControllerAddrByDnsLookup
+                      - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
+                        message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.haMasterAddress
+                      - rule: "!has(self.config) || !('totalReplicas' in self.config)"
+                        message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.totalReplicas
+                      - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
+                        message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.inSyncReplicas
+                      - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
+                        message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.minInSyncReplicas
+                      - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
+                        message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.allAckInSyncStateSet
+                      - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
+                        message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.enableAutoInSyncReplicas
+                      - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                        message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteGroupRemoved
+                      - rule: "!has(self.config) || !('siteName' in self.config)"
+                        message: "siteName is rendered from the spec: use `site`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteName
+                      - rule: "!has(self.config) || !('startAsStandby' in self.config)"
+                        message: "startAsStandby is rendered from the spec: use `site`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.startAsStandby
+                      - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
+                        message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.restoreEndpoint
+                      - rule: "!has(self.config) || !('flushDiskType' in self.config)"
+                        message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.flushDiskType
+                      - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
+                        message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.fileReservedTime
+                      - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
+                        message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.diskMaxUsedSpaceRatio
+                      - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
+                        message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.diskSpaceCleanForciblyRatio
+                      - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
+                        message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.diskSpaceWarningLevelRatio
+                      - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                        message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                        reason: FieldValueForbidden
+                        fieldPath: .overrides.pod.spec.containers
+                      - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                        message: labels select the pods of a component; add more of them under `pod.labels`
+                        reason: FieldValueForbidden
+                        fieldPath: .overrides.pod.metadata.labels
+                      - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .backup.s3
+                      - rule: "!has(self.restore) || (has(self.restore.s3.secretName) ? 1 : 0) + (has(self.restore.s3.webIdentity) ? 1 : 0) + (has(self.restore.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .restore.s3
+                      - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .tiering.s3
+                    properties:
+                      name:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 30
+                      version:
+                        type: string
+                        pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                      image:
+                        type: string
+                        minLength: 1
+                      imagePullPolicy:
+                        type: string
+                        enum:
+                          - Always
+                          - IfNotPresent
+                          - Never
+                      imagePullSecrets:
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                        x-kubernetes-list-type: atomic
+                      groupPrefix:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 40
+                      groups:
+                        type: integer
+                        minimum: 0
+                        maximum: 64
+                      retire:
+                        type: array
+                        maxItems: 128
+                        items:
+                          type: integer
+                          minimum: 0
+                          maximum: 127
+                        x-kubernetes-list-type: set
+                      replicas:
+                        type: integer
+                        minimum: 1
+                        maximum: 9
+                      election:
+                        type: string
+                        enum:
+                          - Controllers
+                          - DLedger
+                      durability:
+                        type: string
+                        enum:
+                          - Async
+                          - Quorum
+                          - All
+                      flush:
+                        type: string
+                        enum:
+                          - Async
+                          - Sync
+                      uncleanElection:
+                        type: string
+                        enum:
+                          - Never
+                          - Manual
+                      storage:
+                        type: object
+                        properties:
+                          size:
+                            type: string
+                            pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                            maxLength: 32
+                          storageClassName:
+                            type: string
+                            maxLength: 253
+                          migrate:
+                            type: boolean
+                          volumeAttributesClassName:
+                            type: string
+                          accessModes:
+                            type: array
+                            minItems: 1
+                            maxItems: 3
+                            items:
+                              type: string
+                              enum:
+                                - ReadWriteOnce
+                                - ReadWriteOncePod
+                                - ReadWriteMany
+                            x-kubernetes-list-type: atomic
+                          retention:
+                            type: object
+                            properties:
+                              whenDeleted:
+                                type: string
+                                enum:
+                                  - Retain
+                                  - Delete
+                              whenScaled:
+                                type: string
+                                enum:
+                                  - Retain
+                                  - Delete
+                          ephemeral:
+                            type: object
+                            properties:
+                              sizeLimit:
+                                type: string
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                maxLength: 32
+                      retentionHours:
+                        type: integer
+                        minimum: 1
+                        maximum: 87600
+                      diskWatermarks:
+                        type: object
+                        properties:
+                          cleanAt:
+                            type: integer
+                            minimum: 10
+                            maximum: 95
+                          forceCleanAt:
+                            type: integer
+                            minimum: 30
+                            maximum: 100
+                          rejectAt:
+                            type: integer
+                            minimum: 35
+                            maximum: 100
+                      tiering:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              endpoint:
+                                type: string
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          diskHours:
+                            type: integer
+                            minimum: 0
+                            maximum: 8760
+                          cacheSize:
+                            type: string
+                            pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                            maxLength: 32
+                          historyReplicas:
+                            type: integer
+                            minimum: 0
+                            maximum: 9
+                          discard:
+                            type: boolean
+                      encryption:
+                        type: object
+                        properties:
+                          secretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      backup:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              endpoint:
+                                type: string
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          schedule:
+                            type: string
+                            pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                            maxLength: 253
+                          retentionDays:
+                            type: integer
+                            minimum: 1
+                            maximum: 3650
+                          prune:
+                            type: boolean
+                          suspend:
+                            type: boolean
+                          requestedAt:
+                            type: string
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                            maxLength: 40
+                      restore:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              endpoint:
+                                type: string
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          cluster:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          id:
+                            type: string
+                            pattern: ^[-a-zA-Z0-9]+$
+                            maxLength: 40
+                          until:
+                            type: string
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                            maxLength: 40
+                          groupPrefix:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                      telemetry:
+                        type: object
+                        properties:
+                          endpoint:
+                            type: string
+                            pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                            maxLength: 300
+                          headersSecretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                          caSecretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                          metrics:
+                            type: boolean
+                          tracePercent:
+                            type: integer
+                            minimum: 0
+                            maximum: 100
+                      config:
+                        type: object
+                        maxProperties: 100
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
+                        x-kubernetes-validations:
+                          - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                            message: each key must be the name of an option
+                      memory:
+                        type: object
+                        properties:
+                          heapPercent:
+                            type: integer
+                            minimum: 20
+                            maximum: 80
+                      advertise:
+                        type: object
+                        properties:
+                          mode:
+                            type: string
+                            enum:
+                              - Hostname
+                              - PodIP
+                          target:
+                            type: string
+                            enum:
+                              - AnyBroker
+                              - Master
+                      readFrom:
+                        type: string
+                        enum:
+                          - SameZone
+                          - Master
+                      external:
+                        type: object
+                        properties:
+                          type:
+                            type: string
+                            enum:
+                              - None
+                              - LoadBalancer
+                              - NodePort
+                              - ClusterIP
+                          hostTemplate:
+                            type: string
+                          annotations:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                      tls:
+                        type: object
+                        properties:
+                          mode:
+                            type: string
+                            enum:
+                              - Disabled
+                              - Permissive
+                              - Enforcing
+                          issuer:
+                            type: object
+                            properties:
+                              type:
+                                type: string
+                                enum:
+                                  - Operator
+                                  - Secret
+                                  - CertManager
+                              secretName:
+                                type: string
+                              issuerRef:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    minLength: 1
+                                  kind:
+                                    type: string
+                                    pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                    maxLength: 63
+                                  group:
+                                    type: string
+                                    pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                    maxLength: 253
+                          clientAuth:
+                            type: string
+                            enum:
+                              - None
+                              - Optional
+                              - Required
+                          clientCaSecretName:
+                            type: string
+                          serverName:
+                            type: string
+                            pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      auth:
+                        type: object
+                        properties:
+                          enabled:
+                            type: boolean
+                          logOnly:
+                            type: boolean
+                          adminSecretName:
+                            type: string
+                          issuersSecretName:
+                            type: string
+                          serverSecretName:
+                            type: string
+                      spread:
+                        type: object
+                        properties:
+                          zone:
+                            type: string
+                            enum:
+                              - Preferred
+                              - Required
+                              - Exclusive
+                              - Disabled
+                          host:
+                            type: string
+                            enum:
+                              - Preferred
+                              - Required
+                              - Exclusive
+                              - Disabled
+                      masters:
+                        type: object
+                        properties:
+                          balance:
+                            type: boolean
+                          preferredZone:
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                      update:
+                        type: object
+                        properties:
+                          maxUnavailableGroups:
+                            type: integer
+                            minimum: 1
+                            maximum: 64
+                          supervised:
+                            type: boolean
+                          handover:
+                            type: object
+                            properties:
+                              enabled:
+                                type: boolean
+                              timeout:
+                                type: string
+                                pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                                maxLength: 32
+                              maxLagBytes:
+                                type: string
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                maxLength: 32
+                          settle:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          progressDeadline:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          onFailure:
+                            type: string
+                            enum:
+                              - Pause
+                      drain:
+                        type: object
+                        properties:
+                          policy:
+                            type: string
+                            enum:
+                              - Automatic
+                              - Manual
+                              - Forbid
+                          timeout:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          settle:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          orderedTopics:
+                            type: string
+                            enum:
+                              - Block
+                              - Allow
+                          compactedTopics:
+                            type: string
+                            enum:
+                              - Block
+                              - Discard
+                          noSubscriberTopics:
+                            type: string
+                            enum:
+                              - Wait
+                              - Ignore
+                      recovery:
+                        type: object
+                        properties:
+                          replaceLostVolumes:
+                            type: boolean
+                          after:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          forceDeletePodsOfDeletedNodes:
+                            type: boolean
+                      suspend:
+                        type: boolean
+                      probes:
+                        type: object
+                        properties:
+                          startup:
+                            type: object
+                            properties:
+                              initialDelaySeconds:
+                                type: integer
+                                minimum: 0
+                                maximum: 3600
+                              periodSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              timeoutSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              failureThreshold:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                          readiness:
+                            type: object
+                            properties:
+                              initialDelaySeconds:
+                                type: integer
+                                minimum: 0
+                                maximum: 3600
+                              periodSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              timeoutSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              failureThreshold:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                          liveness:
+                            type: object
+                            properties:
+                              initialDelaySeconds:
+                                type: integer
+                                minimum: 0
+                                maximum: 3600
+                              periodSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              timeoutSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              failureThreshold:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                      networkPolicy:
+                        type: object
+                        properties:
+                          enabled:
+                            type: boolean
+                      pod:
+                        type: object
+                        properties:
+                          labels:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          annotations:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          resources:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          env:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          nodeSelector:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          priorityClassName:
+                            type: string
+                          serviceAccountName:
+                            type: string
+                          terminationGracePeriodSeconds:
+                            type: integer
+                            minimum: 1
+                            maximum: 3600
+                          runtimeClassName:
+                            type: string
+                          schedulerName:
+                            type: string
+                          affinity:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          tolerations:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          topologySpreadConstraints:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          volumes:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          volumeMounts:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          sidecars:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          securityContext:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          containerSecurityContext:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                      overrides:
+                        type: object
+                        properties:
+                          pod:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            properties:
+                              metadata:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  labels:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                              spec:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  containers:
+                                    type: array
+                                    maxItems: 256
+                                    items:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    x-kubernetes-list-type: atomic
+                    required:
+                      - name
+              required:
+                - brokerSets
+              x-kubernetes-validations:
+                - rule: self.brokerSets.all(set, self.brokerSets.exists_one(other, other.name == set.name))
+                  message: two sets have the same name; each needs its own
+                  reason: FieldValueForbidden
+                  fieldPath: .brokerSets
+                - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .backup.s3
+                - rule: "!has(self.restore) || (has(self.restore.s3.secretName) ? 1 : 0) + (has(self.restore.s3.webIdentity) ? 1 : 0) + (has(self.restore.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .restore.s3
+                - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .tiering.s3
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)"
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'CertManager') == has(self.tls.issuer.issuerRef)"
+                  message: "expected both `type: CertManager` and `issuerRef`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || has(self.tls.issuer.issuerRef.name)"
+                  message: expected the `name` of the issuer
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer.issuerRef
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || !has(self.tls.issuer.issuerRef.kind) || has(self.tls.issuer.issuerRef.group) || self.tls.issuer.issuerRef.kind in ['Issuer', 'ClusterIssuer']"
+                  message: expected Issuer or ClusterIssuer, or also the `group` of an external issuer
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer.issuerRef.kind
+                - rule: "!has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Disabled' || (!has(self.nameServer) || !has(self.nameServer.tls)) && (!has(self.controller) || !has(self.controller.tls)) && self.brokerSets.all(set, !has(set.tls))"
+                  message: "servers call each other, so they share one `tls`: remove it from `nameServer`, `controller` and `brokerSets`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: "!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || (!has(self.nameServer) || !has(self.nameServer.auth)) && (!has(self.controller) || !has(self.controller.auth)) && self.brokerSets.all(set, !has(set.auth)) && (!has(self.proxy) || !has(self.proxy.auth))"
+                  message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: "!has(self.auth) || !has(self.auth.issuers) || self.auth.issuers.all(one, has(one.name) && has(one.url) && has(one.audience) && one.name != 'kubernetes' && self.auth.issuers.exists_one(other, has(other.name) && other.name == one.name))"
+                  message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.issuers
+                - rule: "!has(self.external) || (has(self.external.allowUnauthenticated) && self.external.allowUnauthenticated) || has(self.auth) && (has(self.auth.enabled) && self.auth.enabled) && !(has(self.auth.logOnly) && self.auth.logOnly)"
+                  message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, remove `external`, or set `external.allowUnauthenticated`"
+                  reason: FieldValueForbidden
+                  fieldPath: .external
+                - rule: "!has(self.external) || self.external.type != 'NodePort' || has(self.external.host)"
+                  message: "NodePort needs `host`: a name or an address at which clients reach the nodes"
+                  reason: FieldValueForbidden
+                  fieldPath: .external.type
+                - rule: "!has(self.external) || self.external.type != 'NodePort' || !has(self.external.sourceRanges)"
+                  message: "only a LoadBalancer has source ranges: protect node ports with a firewall"
+                  reason: FieldValueForbidden
+                  fieldPath: .external.sourceRanges
+                - rule: "!has(self.external) || !has(self.nameServer) || !has(self.nameServer.external)"
+                  message: "`external` of the cluster sets it: remove one of them"
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServer.external
+                - rule: "!has(self.site) || self.site.name != self.site.other.name && self.site.primary in [self.site.name, self.site.other.name]"
+                  message: "`name` and `other.name` must differ, and `primary` must be one of them"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.site.other.host) || has(self.site.other.__namespace__) && !has(self.site.other.ports)"
+                  message: expected `other.host`, or for a site in this Kubernetes `other.namespace` without `ports`
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || self.brokerSets.all(set, !(has(set.election) && set.election == 'DLedger') && (has(self.controller) || has(set.replicas) && set.replicas > 1))"
+                  message: "every group needs controllers: add `controller: {}`, and use no `election: DLedger`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.tls) && has(self.tls.mode) && self.tls.mode == 'Enforcing'"
+                  message: "all messages and passwords go to the other site: set `tls.mode: Enforcing`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.auth) && has(self.auth.enabled) && self.auth.enabled && !(has(self.auth.logOnly) && self.auth.logOnly)"
+                  message: "only the other site may copy the log: set `auth.enabled` without `logOnly`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.auth) && has(self.auth.adminSecretName)"
+                  message: "the sites share their administrator: set `auth.adminSecretName` to a Secret that is the same at both"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.ingress) || has(self.dashboard.route) || has(self.dashboard.publicUrl)"
+                  message: "the provider sends browsers back to the dashboard: set `route`, `ingress` or `publicUrl`"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.oidc
+                - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.accountsSecretName)"
+                  message: "`oidc` needs a Secret whose `accounts.yaml` gives people their roles"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.accountsSecretName
+                - rule: "!has(self.dashboard) || !['bindAddress', 'listenPort', 'managementPort', 'namesrvAddr', 'managedPath', 'userPath', 'useTLS', 'readOnly', 'publicUrl', 'trustedProxies', 'adminPasswordPath', 'accountsPath', 'oidcIssuer', 'oidcClientId', 'oidcClientSecretPath', 'oidcScopes', 'oidcRolesClaim'].exists(key, key in self.dashboard.config)"
+                  message: "these options are rendered from the spec, so leave them out: bindAddress, listenPort, managementPort, namesrvAddr, managedPath, userPath, useTLS, readOnly, publicUrl, trustedProxies, adminPasswordPath, accountsPath, oidcIssuer, oidcClientId, oidcClientSecretPath, oidcScopes, oidcRolesClaim"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.config
+                - rule: "!has(self.dashboard) || !has(self.dashboard.overrides) || !has(self.dashboard.overrides.pod) || !has(self.dashboard.overrides.pod.spec) || !has(self.dashboard.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.overrides.pod.spec.containers
+                - rule: "!has(self.dashboard) || !has(self.dashboard.overrides) || !has(self.dashboard.overrides.pod) || !has(self.dashboard.overrides.pod.metadata) || !has(self.dashboard.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.overrides.pod.metadata.labels
+                - rule: has(oldSelf.restore) || !has(self.restore)
+                  message: "it cannot be added to brokers that exist: restore into a new cluster"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
+                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
+                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site.primary
+                - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
+                  message: "it cannot change: this may be the manifest of the other site"
+                  reason: FieldValueForbidden
+                  fieldPath: .site.name
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                components:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - kind
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        type: string
+                        enum:
+                          - NameServer
+                          - Controller
+                          - BrokerSet
+                          - Proxy
+                      name:
+                        type: string
+                        maxLength: 63
+                      ready:
+                        type: boolean
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 1024
+                      volumeFloor:
+                        type: string
+                        pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                        maxLength: 32
+                    required:
+                      - kind
+                      - name
+                      - ready
+                groups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyGroups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                version:
+                  type: string
+                  maxLength: 253
+                upgrade:
+                  type: object
+                  properties:
+                    from:
+                      type: string
+                      maxLength: 253
+                    to:
+                      type: string
+                      maxLength: 253
+                    step:
+                      type: string
+                      maxLength: 128
+                  required:
+                    - to
+                    - step
+                tls:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    caBundle:
+                      type: string
+                      maxLength: 253
+                    expiresAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    rotation:
+                      type: object
+                      properties:
+                        step:
+                          type: string
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
+                auth:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - LogOnly
+                        - Enforcing
+                    adminSecretName:
+                      type: string
+                      maxLength: 253
+                    rotation:
+                      type: object
+                      properties:
+                        step:
+                          type: string
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
+                dashboard:
+                  type: object
+                  properties:
+                    ready:
+                      type: boolean
+                    message:
+                      type: string
+                      maxLength: 1024
+                    url:
+                      type: string
+                      maxLength: 1024
+                    serviceName:
+                      type: string
+                      maxLength: 253
+                    adminSecretName:
+                      type: string
+                      maxLength: 253
+                  required:
+                    - ready
+                backup:
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      maxLength: 40
+                    lastAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    restorableFrom:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                site:
+                  type: object
+                  properties:
+                    role:
+                      type: string
+                      enum:
+                        - Primary
+                        - Standby
+                        - Waiting
+                        - Mixed
+                    generation:
+                      type: integer
+                      minimum: 0
+                    message:
+                      type: string
+                      maxLength: 4096
+                    checkedAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    completeUntil:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    behindBytes:
+                      type: integer
+                      minimum: 0
+                    missed:
+                      type: string
+                      maxLength: 4096
+                    lostMessages:
+                      type: integer
+                      minimum: 0
+                    twoPrimaries:
+                      type: string
+                      maxLength: 4096
+                    mixedSince:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    obstacles:
+                      type: string
+                      maxLength: 4096
+                    promotion:
+                      type: object
+                      properties:
+                        loses:
+                          type: string
+                          maxLength: 4096
+                        approve:
+                          type: string
+                          maxLength: 64
+                      required:
+                        - loses
+                        - approve
+                    groups:
+                      type: array
+                      maxItems: 4096
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                          role:
+                            type: string
+                            enum:
+                              - Primary
+                              - Standby
+                              - Waiting
+                          generation:
+                            type: integer
+                            minimum: 0
+                        required:
+                          - name
+                    newGroups:
+                      type: array
+                      maxItems: 4096
+                      items:
+                        type: string
+                        maxLength: 63
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - role
+                    - generation
+                    - checkedAt
+                endpoints:
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 64
+                      address:
+                        type: string
+                        maxLength: 1024
+                    required:
+                      - name
+                      - address
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.size
+            - rule: (has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.ephemeral)) == (has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.ephemeral)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.ephemeral
+            - rule: "((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.storageClassName)) ? self.spec.nameServer.storage.storageClassName : ' ') == ((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.storageClassName)) ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: it cannot change without moving the data
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.storageClassName
+            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.size
+            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.ephemeral
+            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.storageClassName
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(((has(old.storage) && has(old.storage.size)) ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.storage) && has(set.storage.ephemeral)) == (has(old.storage) && has(old.storage.ephemeral))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (((has(set.storage) && has(set.storage.storageClassName)) ? set.storage.storageClassName : ' ') == ((has(old.storage) && has(old.storage.storageClassName)) ? old.storage.storageClassName : ' '))) || ((has(set.storage) && has(set.storage.migrate)) ? set.storage.migrate : false) && (has(set.storage) && has(set.storage.storageClassName))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "in a set, `storage.storageClassName` was changed, but it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.groupPrefix)) ? ((has(old.groupPrefix)) ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!(has(old.groupPrefix)) || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: in a set, `groupPrefix` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.election) && set.election == 'DLedger') == (has(old.election) && old.election == 'DLedger')))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: in a set, `election` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || ((has(set.replicas)) ? set.replicas : 1) == ((has(old.replicas)) ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "in a set, `replicas` was changed, but it cannot change with `election: DLedger`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+          description: "A whole cluster: name servers, broker sets, and what belongs to them. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Groups
+          type: integer
+          jsonPath: .status.groups
+        - name: Serving
+          type: integer
+          jsonPath: .status.readyGroups
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Upgrade
+          type: string
+          jsonPath: .status.conditions[?(@.type=="UpgradePending")].reason
+        - name: Site
+          type: string
+          jsonPath: .status.site.role
+          priority: 1
+        - name: Last-Backup
+          type: date
+          jsonPath: .status.backup.lastAt
+          priority: 1
+        - name: Name-Server
+          type: string
+          jsonPath: .status.endpoints[?(@.name=="nameserver-service")].address
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: "A whole cluster: name servers, broker sets, and what belongs to them."
           required:
             - spec
@@ -4658,6 +8477,717 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                replicas:
+                  type: integer
+                  default: 2
+                  minimum: 1
+                  maximum: 9
+                storage:
+                  type: object
+                  default: {}
+                  properties:
+                    size:
+                      type: string
+                      default: 1Gi
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    storageClassName:
+                      type: string
+                      maxLength: 253
+                    migrate:
+                      type: boolean
+                      default: false
+                    volumeAttributesClassName:
+                      type: string
+                    accessModes:
+                      type: array
+                      default:
+                        - ReadWriteOnce
+                      minItems: 1
+                      maxItems: 3
+                      items:
+                        type: string
+                        enum:
+                          - ReadWriteOnce
+                          - ReadWriteOncePod
+                          - ReadWriteMany
+                      x-kubernetes-list-type: atomic
+                    retention:
+                      type: object
+                      default: {}
+                      properties:
+                        whenDeleted:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                        whenScaled:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                    ephemeral:
+                      type: object
+                      properties:
+                        sizeLimit:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                service:
+                  type: object
+                  default: {}
+                  properties:
+                    type:
+                      type: string
+                      default: ClusterIP
+                      enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                external:
+                  type: object
+                  properties:
+                    brokers:
+                      type: array
+                      maxItems: 2049
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            pattern: ^[^=;,\s]+$
+                            maxLength: 127
+                          address:
+                            type: string
+                            pattern: ^([^:=;,\s]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                            maxLength: 300
+                        required:
+                          - name
+                          - address
+                      x-kubernetes-list-type: atomic
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Disabled
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                spread:
+                  type: object
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      default: false
+                    after:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      default: true
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 30
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+              x-kubernetes-validations:
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('listenPort' in self.config)"
+                  message: "listenPort is rendered from the spec: it is always 9876; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.listenPort
+                - rule: "!has(self.config) || !('externalListenPort' in self.config)"
+                  message: "externalListenPort is rendered from the spec: use `external`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.externalListenPort
+                - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
+                  message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.externalBrokerAddresses
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
+                  message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.kvConfigPath
+                - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.configStorePath
+                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.rocketmqHome
+                - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
+                  message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableControllerInNamesrv
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
+                  message: a volume cannot become ephemeral, nor the other way round
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.ephemeral
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)
+                  message: it cannot change without moving the data
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.storageClassName
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                gates:
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: string
+                    maxLength: 64
+                  x-kubernetes-list-type: atomic
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                addresses:
+                  type: array
+                  maxItems: 9
+                  items:
+                    type: string
+                    maxLength: 300
+                  x-kubernetes-list-type: atomic
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                updateRevision:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                volumeFloor:
+                  type: string
+                  pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                  maxLength: 32
+                operation:
+                  type: object
+                  properties:
+                    kind:
+                      type: string
+                      maxLength: 64
+                    step:
+                      type: string
+                      maxLength: 64
+                    pod:
+                      type: string
+                      maxLength: 253
+                    podUid:
+                      type: string
+                      maxLength: 64
+                    startedAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    attempt:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000
+                  required:
+                    - kind
+                    - step
+                    - startedAt
+                pendingRecreate:
+                  type: object
+                  properties:
+                    uid:
+                      type: string
+                      maxLength: 64
+                  required:
+                    - uid
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
+              message: a volume can only grow, or go back to `status.volumeFloor`
+              reason: FieldValueForbidden
+              fieldPath: .spec.storage.size
+          description: "Name servers: where clients learn which broker has which topic. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: Ready
+          type: integer
+          jsonPath: .status.readyReplicas
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Addresses
+          type: string
+          jsonPath: .status.addresses
+          priority: 1
+      subresources:
+        status: {}
+        scale:
+          specReplicasPath: .spec.replicas
+          statusReplicasPath: .status.replicas
+          labelSelectorPath: .status.selector
+      schema:
+        openAPIV3Schema:
+          type: object
           description: "Name servers: where clients learn which broker has which topic."
           required:
             - spec
@@ -5478,6 +10008,757 @@ spec:
     - name: v1alpha1
       served: true
       storage: true
+      additionalPrinterColumns:
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: Ready
+          type: integer
+          jsonPath: .status.readyReplicas
+        - name: Leader
+          type: string
+          jsonPath: .status.leader
+        - name: Term
+          type: integer
+          jsonPath: .status.term
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                replicas:
+                  type: integer
+                  default: 3
+                  enum:
+                    - 1
+                    - 3
+                    - 5
+                storage:
+                  type: object
+                  default: {}
+                  properties:
+                    size:
+                      type: string
+                      default: 5Gi
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    storageClassName:
+                      type: string
+                      maxLength: 253
+                    migrate:
+                      type: boolean
+                      default: false
+                    volumeAttributesClassName:
+                      type: string
+                    accessModes:
+                      type: array
+                      default:
+                        - ReadWriteOnce
+                      minItems: 1
+                      maxItems: 3
+                      items:
+                        type: string
+                        enum:
+                          - ReadWriteOnce
+                          - ReadWriteOncePod
+                          - ReadWriteMany
+                      x-kubernetes-list-type: atomic
+                    retention:
+                      type: object
+                      default: {}
+                      properties:
+                        whenDeleted:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                        whenScaled:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                    ephemeral:
+                      type: object
+                      properties:
+                        sizeLimit:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                electionTimeout:
+                  type: string
+                  default: 500ms
+                  pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                  maxLength: 32
+                heartbeatTimeout:
+                  type: string
+                  default: 1200ms
+                  pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                  maxLength: 32
+                profile:
+                  type: string
+                  default: Standard
+                  enum:
+                    - Standard
+                    - Fast
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Disabled
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                  required:
+                    - endpoint
+                spread:
+                  type: object
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      default: false
+                    after:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      default: true
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 30
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+              x-kubernetes-validations:
+                - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                  message: expected a time from 400ms to 10m
+                  reason: FieldValueForbidden
+                  fieldPath: .heartbeatTimeout
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('controllerType' in self.config)"
+                  message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerType
+                - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
+                  message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerDLegerGroup
+                - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
+                  message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerDLegerPeers
+                - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
+                  message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerDLegerSelfId
+                - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
+                  message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.jraftGroupId
+                - rule: "!has(self.config) || !('jraftServerId' in self.config)"
+                  message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.jraftServerId
+                - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
+                  message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.jraftInitConf
+                - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
+                  message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerStorePath
+                - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.configStorePath
+                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.rocketmqHome
+                - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
+                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableElectUncleanMaster
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
+                  message: a volume cannot become ephemeral, nor the other way round
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.ephemeral
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.storageClassName
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                gates:
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: string
+                    maxLength: 64
+                  x-kubernetes-list-type: atomic
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                updateRevision:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                volumeFloor:
+                  type: string
+                  pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                  maxLength: 32
+                operation:
+                  type: object
+                  properties:
+                    kind:
+                      type: string
+                      maxLength: 64
+                    step:
+                      type: string
+                      maxLength: 64
+                    pod:
+                      type: string
+                      maxLength: 253
+                    podUid:
+                      type: string
+                      maxLength: 64
+                    startedAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    attempt:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000
+                  required:
+                    - kind
+                    - step
+                    - startedAt
+                pendingRecreate:
+                  type: object
+                  properties:
+                    uid:
+                      type: string
+                      maxLength: 64
+                  required:
+                    - uid
+                leader:
+                  type: string
+                  maxLength: 253
+                term:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                members:
+                  type: array
+                  maxItems: 9
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - pod
+                  items:
+                    type: object
+                    properties:
+                      pod:
+                        type: string
+                        maxLength: 253
+                      peerId:
+                        type: string
+                        maxLength: 253
+                      voter:
+                        type: boolean
+                      matchIndexLagged:
+                        type: boolean
+                      ready:
+                        type: boolean
+                    required:
+                      - pod
+                      - ready
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
+              message: a volume can only grow, or go back to `status.volumeFloor`
+              reason: FieldValueForbidden
+              fieldPath: .spec.storage.size
+          description: The quorum that elects the master of each broker group. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
       additionalPrinterColumns:
         - name: Replicas
           type: integer
@@ -6379,6 +11660,1880 @@ spec:
     - name: v1alpha1
       served: true
       storage: true
+      additionalPrinterColumns:
+        - name: Groups
+          type: integer
+          jsonPath: .spec.groups
+        - name: Serving
+          type: integer
+          jsonPath: .status.readyGroups
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: In-Sync
+          type: string
+          jsonPath: .status.conditions[?(@.type=="ReplicationHealthy")].status
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Masters
+          type: string
+          jsonPath: .status.masters
+          priority: 1
+        - name: Storage
+          type: string
+          jsonPath: .spec.storage.size
+          priority: 1
+        - name: Durability
+          type: string
+          jsonPath: .spec.durability
+          priority: 1
+      subresources:
+        status: {}
+        scale:
+          specReplicasPath: .spec.groups
+          statusReplicasPath: .status.groups
+          labelSelectorPath: .status.selector
+      schema:
+        openAPIV3Schema:
+          type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                nameServers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+                controllers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+                clusterName:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                groupPrefix:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+                groups:
+                  type: integer
+                  default: 1
+                  minimum: 0
+                  maximum: 64
+                retire:
+                  type: array
+                  default: []
+                  maxItems: 128
+                  items:
+                    type: integer
+                    minimum: 0
+                    maximum: 127
+                  x-kubernetes-list-type: set
+                replicas:
+                  type: integer
+                  default: 1
+                  minimum: 1
+                  maximum: 9
+                election:
+                  type: string
+                  enum:
+                    - Controllers
+                    - DLedger
+                durability:
+                  type: string
+                  default: Quorum
+                  enum:
+                    - Async
+                    - Quorum
+                    - All
+                flush:
+                  type: string
+                  default: Async
+                  enum:
+                    - Async
+                    - Sync
+                uncleanElection:
+                  type: string
+                  default: Never
+                  enum:
+                    - Never
+                    - Manual
+                storage:
+                  type: object
+                  default: {}
+                  properties:
+                    size:
+                      type: string
+                      default: 20Gi
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    storageClassName:
+                      type: string
+                      maxLength: 253
+                    migrate:
+                      type: boolean
+                      default: false
+                    volumeAttributesClassName:
+                      type: string
+                    accessModes:
+                      type: array
+                      default:
+                        - ReadWriteOnce
+                      minItems: 1
+                      maxItems: 3
+                      items:
+                        type: string
+                        enum:
+                          - ReadWriteOnce
+                          - ReadWriteOncePod
+                          - ReadWriteMany
+                      x-kubernetes-list-type: atomic
+                    retention:
+                      type: object
+                      default: {}
+                      properties:
+                        whenDeleted:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                        whenScaled:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                    ephemeral:
+                      type: object
+                      properties:
+                        sizeLimit:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                retentionHours:
+                  type: integer
+                  default: 72
+                  minimum: 1
+                  maximum: 87600
+                diskWatermarks:
+                  type: object
+                  default: {}
+                  properties:
+                    cleanAt:
+                      type: integer
+                      default: 75
+                      minimum: 10
+                      maximum: 95
+                    forceCleanAt:
+                      type: integer
+                      default: 85
+                      minimum: 30
+                      maximum: 100
+                    rejectAt:
+                      type: integer
+                      default: 90
+                      minimum: 35
+                      maximum: 100
+                tiering:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    diskHours:
+                      type: integer
+                      minimum: 0
+                      maximum: 8760
+                    cacheSize:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    historyReplicas:
+                      type: integer
+                      minimum: 0
+                      maximum: 9
+                    discard:
+                      type: boolean
+                  required:
+                    - s3
+                encryption:
+                  type: object
+                  properties:
+                    secretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                backup:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    schedule:
+                      type: string
+                      pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                      maxLength: 253
+                    retentionDays:
+                      type: integer
+                      minimum: 1
+                      maximum: 3650
+                    prune:
+                      type: boolean
+                    suspend:
+                      type: boolean
+                    requestedAt:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                restore:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    cluster:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    id:
+                      type: string
+                      pattern: ^[-a-zA-Z0-9]+$
+                      maxLength: 40
+                    until:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                    groupPrefix:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - s3
+                    - cluster
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                    tracePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                  required:
+                    - endpoint
+                site:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    other:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        namespace:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        host:
+                          type: string
+                          pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                          maxLength: 200
+                        ports:
+                          type: array
+                          maxItems: 2049
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                maxLength: 63
+                              port:
+                                type: integer
+                                minimum: 1
+                                maximum: 65535
+                            required:
+                              - name
+                              - port
+                      required:
+                        - name
+                    bytesPerSecond:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    startAsStandby:
+                      type: boolean
+                      default: false
+                  required:
+                    - name
+                    - other
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                memory:
+                  type: object
+                  default: {}
+                  properties:
+                    heapPercent:
+                      type: integer
+                      default: 50
+                      minimum: 20
+                      maximum: 80
+                advertise:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Hostname
+                      enum:
+                        - Hostname
+                        - PodIP
+                    target:
+                      type: string
+                      enum:
+                        - AnyBroker
+                        - Master
+                readFrom:
+                  type: string
+                  enum:
+                    - SameZone
+                    - Master
+                external:
+                  type: object
+                  default: {}
+                  properties:
+                    type:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - LoadBalancer
+                        - NodePort
+                        - ClusterIP
+                    hostTemplate:
+                      type: string
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Disabled
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                spread:
+                  type: object
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                masters:
+                  type: object
+                  default: {}
+                  properties:
+                    balance:
+                      type: boolean
+                      default: true
+                    preferredZone:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                update:
+                  type: object
+                  default: {}
+                  properties:
+                    maxUnavailableGroups:
+                      type: integer
+                      default: 1
+                      minimum: 1
+                      maximum: 64
+                    supervised:
+                      type: boolean
+                      default: false
+                    handover:
+                      type: object
+                      default: {}
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: true
+                        timeout:
+                          type: string
+                          default: 30s
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        maxLagBytes:
+                          type: string
+                          default: 1Mi
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                    settle:
+                      type: string
+                      default: 30s
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    progressDeadline:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    onFailure:
+                      type: string
+                      default: Pause
+                      enum:
+                        - Pause
+                drain:
+                  type: object
+                  default: {}
+                  properties:
+                    policy:
+                      type: string
+                      default: Automatic
+                      enum:
+                        - Automatic
+                        - Manual
+                        - Forbid
+                    timeout:
+                      type: string
+                      default: "0"
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    settle:
+                      type: string
+                      default: 2m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    orderedTopics:
+                      type: string
+                      default: Block
+                      enum:
+                        - Block
+                        - Allow
+                    compactedTopics:
+                      type: string
+                      default: Block
+                      enum:
+                        - Block
+                        - Discard
+                    noSubscriberTopics:
+                      type: string
+                      default: Wait
+                      enum:
+                        - Wait
+                        - Ignore
+                recovery:
+                  type: object
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      default: false
+                    after:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      default: true
+                suspend:
+                  type: boolean
+                  default: false
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                networkPolicy:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 120
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+              required:
+                - nameServers
+              x-kubernetes-validations:
+                - rule: has(self.nameServers.ref) != has(self.nameServers.addresses)
+                  message: exactly one of `ref` and `addresses` says where the name servers are
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServers
+                - rule: "!has(self.controllers) || has(self.controllers.ref) != has(self.controllers.addresses)"
+                  message: exactly one of `ref` and `addresses` says where the controllers are
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: self.replicas == 1 || has(self.controllers) || (has(self.election) && self.election == 'DLedger')
+                  message: "several brokers in a group need controllers, which elect its master: name them in `controllers`, or say 1"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: self.retire.all(index, index < self.groups + size(self.retire))
+                  message: "names a group that does not exist: indexes go from 0 to groups + retire - 1"
+                  reason: FieldValueForbidden
+                  fieldPath: .retire
+                - rule: self.durability != 'All' || self.replicas >= 2
+                  message: "All needs a second copy: raise `replicas`, or say Async or Quorum"
+                  reason: FieldValueForbidden
+                  fieldPath: .durability
+                - rule: self.diskWatermarks.cleanAt < self.diskWatermarks.forceCleanAt && self.diskWatermarks.forceCleanAt < self.diskWatermarks.rejectAt
+                  message: "cleanAt, forceCleanAt, rejectAt: each must be above the one before"
+                  reason: FieldValueForbidden
+                  fieldPath: .diskWatermarks
+                - rule: "!has(self.site) || has(self.controllers)"
+                  message: groups with a second site need `controllers`
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
+                  message: "with `election: DLedger`, a group has 3 or 5 brokers"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.controllers)"
+                  message: "with `election: DLedger`, the brokers need no controllers: leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.durability) || self.durability == 'Quorum'"
+                  message: "with `election: DLedger`, a majority always holds a message: say Quorum"
+                  reason: FieldValueForbidden
+                  fieldPath: .durability
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.restore)"
+                  message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
+                - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
+                  message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerClusterName
+                - rule: "!has(self.config) || !('brokerName' in self.config)"
+                  message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerName
+                - rule: "!has(self.config) || !('brokerId' in self.config)"
+                  message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerId
+                - rule: "!has(self.config) || !('brokerRole' in self.config)"
+                  message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerRole
+                - rule: "!has(self.config) || !('brokerIP1' in self.config)"
+                  message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerIP1
+                - rule: "!has(self.config) || !('brokerIP2' in self.config)"
+                  message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerIP2
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('listenPort' in self.config)"
+                  message: "listenPort is rendered from the spec: it is always 10911; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.listenPort
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('haListenPort' in self.config)"
+                  message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.haListenPort
+                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                  message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.namesrvAddr
+                - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
+                  message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.fetchNamesrvAddrByAddressServer
+                - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
+                  message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathRootDir
+                - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
+                  message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathCommitLog
+                - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
+                  message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathConsumeQueue
+                - rule: "!has(self.config) || !('storePathIndex' in self.config)"
+                  message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathIndex
+                - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
+                  message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storeCheckpoint
+                - rule: "!has(self.config) || !('abortFile' in self.config)"
+                  message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.abortFile
+                - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
+                  message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerConfigPath
+                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.rocketmqHome
+                - rule: "!has(self.config) || !('brokerPermission' in self.config)"
+                  message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerPermission
+                - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
+                  message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableControllerMode
+                - rule: "!has(self.config) || !('controllerAddr' in self.config)"
+                  message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerAddr
+                - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
+                  message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.fetchControllerAddrByDnsLookup
+                - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
+                  message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.haMasterAddress
+                - rule: "!has(self.config) || !('totalReplicas' in self.config)"
+                  message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.totalReplicas
+                - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
+                  message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.inSyncReplicas
+                - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
+                  message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.minInSyncReplicas
+                - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
+                  message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.allAckInSyncStateSet
+                - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
+                  message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableAutoInSyncReplicas
+                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteGroupRemoved
+                - rule: "!has(self.config) || !('siteName' in self.config)"
+                  message: "siteName is rendered from the spec: use `site`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteName
+                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
+                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.startAsStandby
+                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
+                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.restoreEndpoint
+                - rule: "!has(self.config) || !('flushDiskType' in self.config)"
+                  message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.flushDiskType
+                - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
+                  message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.fileReservedTime
+                - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
+                  message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.diskMaxUsedSpaceRatio
+                - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
+                  message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.diskSpaceCleanForciblyRatio
+                - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
+                  message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.diskSpaceWarningLevelRatio
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .backup.s3
+                - rule: "!has(self.restore) || (has(self.restore.s3.secretName) ? 1 : 0) + (has(self.restore.s3.webIdentity) ? 1 : 0) + (has(self.restore.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .restore.s3
+                - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .tiering.s3
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: "!has(oldSelf.controllers) || has(self.controllers) && has(self.controllers.ref) == has(oldSelf.controllers.ref) && (!has(self.controllers.ref) || self.controllers.ref.name == oldSelf.controllers.ref.name)"
+                  message: "it cannot change once it is set: other controllers do not know which brokers have every message"
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: (has(self.election) && self.election == 'DLedger') == (has(oldSelf.election) && oldSelf.election == 'DLedger')
+                  message: "it cannot change: add a set with the other value, and drain this one"
+                  reason: FieldValueForbidden
+                  fieldPath: .election
+                - rule: "!(has(oldSelf.election) && oldSelf.election == 'DLedger') || self.replicas == oldSelf.replicas"
+                  message: "it cannot change with `election: DLedger`: add a set with the other number, and drain this one"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
+                  message: a volume cannot become ephemeral, nor the other way round
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.ephemeral
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.storageClassName
+                - rule: has(oldSelf.restore) || !has(self.restore)
+                  message: "it cannot be added to brokers that exist: restore into a new cluster"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                gates:
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: string
+                    maxLength: 64
+                  x-kubernetes-list-type: atomic
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                groups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyGroups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                masters:
+                  type: string
+                  maxLength: 8192
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                updateRevision:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                volumeFloor:
+                  type: string
+                  pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                  maxLength: 32
+                backup:
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      maxLength: 40
+                    lastAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    restorableFrom:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                tiering:
+                  type: object
+                  properties:
+                    files:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    borrowedFiles:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    storedBytes:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    waitingBytes:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    oldestWaitingAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    requests:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    cacheHits:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    cacheMisses:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                  required:
+                    - files
+                    - borrowedFiles
+                    - storedBytes
+                    - waitingBytes
+                    - requests
+                    - cacheHits
+                    - cacheMisses
+                followed:
+                  type: object
+                  properties:
+                    indexes:
+                      type: array
+                      maxItems: 128
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 127
+                      x-kubernetes-list-type: atomic
+                    insteadOf:
+                      type: string
+                      maxLength: 512
+                    isCurrent:
+                      type: boolean
+                  required:
+                    - insteadOf
+                    - isCurrent
+                groupStatus:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - index
+                  items:
+                    type: object
+                    properties:
+                      index:
+                        type: integer
+                        minimum: 0
+                        maximum: 1024
+                      name:
+                        type: string
+                        maxLength: 63
+                      phase:
+                        type: string
+                        enum:
+                          - Pending
+                          - Creating
+                          - Ready
+                          - Updating
+                          - Scaling
+                          - Draining
+                          - Degraded
+                          - Suspended
+                          - Failed
+                          - Deleting
+                      master:
+                        type: object
+                        properties:
+                          pod:
+                            type: string
+                            maxLength: 253
+                          brokerId:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                        required:
+                          - pod
+                      noMasterSince:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      handOverSince:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      balancedAt:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      brokers:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      masterEpoch:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      syncStateSetEpoch:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      inSync:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      revision:
+                        type: string
+                        maxLength: 253
+                      volumes:
+                        type: array
+                        maxItems: 9
+                        items:
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
+                      pendingRecreate:
+                        type: object
+                        properties:
+                          uid:
+                            type: string
+                            maxLength: 64
+                        required:
+                          - uid
+                      operation:
+                        type: object
+                        properties:
+                          kind:
+                            type: string
+                            enum:
+                              - Roll
+                              - Repair
+                              - ScaleOut
+                              - ScaleIn
+                              - ExpandVolumes
+                              - Suspend
+                          step:
+                            type: string
+                            maxLength: 64
+                          pod:
+                            type: string
+                            maxLength: 253
+                          podUid:
+                            type: string
+                            maxLength: 64
+                          startedAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          attempt:
+                            type: integer
+                            minimum: 1
+                            maximum: 1000000
+                        required:
+                          - kind
+                          - step
+                          - startedAt
+                      losses:
+                        type: object
+                        properties:
+                          podUid:
+                            type: string
+                            maxLength: 64
+                          attempts:
+                            type: integer
+                            minimum: 0
+                            maximum: 1000000
+                          since:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          evictions:
+                            type: array
+                            maxItems: 5
+                            items:
+                              type: string
+                              format: date-time
+                              maxLength: 40
+                            x-kubernetes-list-type: atomic
+                          message:
+                            type: string
+                            maxLength: 1024
+                        required:
+                          - podUid
+                          - attempts
+                          - since
+                      drain:
+                        type: object
+                        properties:
+                          step:
+                            type: string
+                            maxLength: 64
+                          since:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          startedAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          checkedAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          expiresAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          blockers:
+                            type: array
+                            default: []
+                            maxItems: 5
+                            items:
+                              type: string
+                              maxLength: 512
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - step
+                          - since
+                      backup:
+                        type: object
+                        properties:
+                          lastAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          restorableFrom:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          lastBytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                        required:
+                          - lastAt
+                          - restorableFrom
+                          - lastBytes
+                      restore:
+                        type: string
+                        enum:
+                          - Restoring
+                          - Restored
+                          - Skipped
+                      tiering:
+                        type: object
+                        properties:
+                          state:
+                            type: string
+                            enum:
+                              - "On"
+                              - "Off"
+                          isFailing:
+                            type: boolean
+                          folder:
+                            type: string
+                            maxLength: 1024
+                          files:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          borrowedFiles:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          storedBytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          waitingBytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          oldestWaitingAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          requests:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          cacheHits:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          cacheMisses:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          readAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                        required:
+                          - state
+                          - isFailing
+                          - files
+                          - borrowedFiles
+                          - storedBytes
+                          - waitingBytes
+                          - requests
+                          - cacheHits
+                          - cacheMisses
+                          - readAt
+                      siteRole:
+                        type: string
+                        enum:
+                          - Primary
+                          - Standby
+                          - Waiting
+                      mayKeepLostMessages:
+                        type: array
+                        maxItems: 9
+                        items:
+                          type: string
+                          maxLength: 63
+                        x-kubernetes-list-type: atomic
+                      members:
+                        type: array
+                        default: []
+                        maxItems: 9
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - pod
+                        items:
+                          type: object
+                          properties:
+                            pod:
+                              type: string
+                              maxLength: 253
+                            uid:
+                              type: string
+                              maxLength: 64
+                            brokerId:
+                              type: integer
+                              minimum: -1
+                              maximum: 9007199254740991
+                            role:
+                              type: string
+                              enum:
+                                - Master
+                                - Slave
+                                - Fenced
+                                - Unknown
+                            inSync:
+                              type: boolean
+                            ready:
+                              type: boolean
+                            revision:
+                              type: string
+                              maxLength: 253
+                            volume:
+                              type: string
+                              maxLength: 253
+                            node:
+                              type: string
+                              maxLength: 253
+                            zone:
+                              type: string
+                              maxLength: 253
+                          required:
+                            - pod
+                            - ready
+                    required:
+                      - index
+                      - name
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "(has(self.spec.groupPrefix) ? size(self.spec.groupPrefix) : size(self.metadata.name)) + 1 + (self.spec.groups + size(self.spec.retire) > 100 ? 3 : (self.spec.groups + size(self.spec.retire) > 10 ? 2 : 1)) <= 42"
+              message: prefix, dash and index have at most 42 letters, to fit the names of pods; set a shorter one
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupPrefix
+            - rule: "has(self.spec.clusterName) ? (has(oldSelf.spec.clusterName) ? self.spec.clusterName == oldSelf.spec.clusterName : self.spec.clusterName == self.metadata.name) : (!has(oldSelf.spec.clusterName) || oldSelf.spec.clusterName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.clusterName
+            - rule: "has(self.spec.groupPrefix) ? (has(oldSelf.spec.groupPrefix) ? self.spec.groupPrefix == oldSelf.spec.groupPrefix : self.spec.groupPrefix == self.metadata.name) : (!has(oldSelf.spec.groupPrefix) || oldSelf.spec.groupPrefix == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupPrefix
+            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
+              message: a volume can only grow, or go back to `status.volumeFloor`
+              reason: FieldValueForbidden
+              fieldPath: .spec.storage.size
+          description: Broker groups that are alike; a group is one broker name, the unit of scaling. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
       additionalPrinterColumns:
         - name: Groups
           type: integer
@@ -8636,6 +15791,827 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                replicas:
+                  type: integer
+                  default: 2
+                  minimum: 0
+                  maximum: 1000
+                listeners:
+                  type: object
+                  default: {}
+                  properties:
+                    grpc:
+                      type: object
+                      default: {}
+                      properties:
+                        port:
+                          type: integer
+                          default: 8081
+                          minimum: 1
+                          maximum: 65535
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                        service:
+                          type: object
+                          default: {}
+                          properties:
+                            type:
+                              type: string
+                              default: ClusterIP
+                              enum:
+                                - ClusterIP
+                                - NodePort
+                                - LoadBalancer
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                        advertised:
+                          type: string
+                          pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                          maxLength: 1024
+                        route:
+                          type: object
+                          properties:
+                            gateway:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                                namespace:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  maxLength: 63
+                                sectionName:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                              required:
+                                - name
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                            kind:
+                              type: string
+                              enum:
+                                - TLSRoute
+                                - TCPRoute
+                                - GRPCRoute
+                            host:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - gateway
+                            - kind
+                    remoting:
+                      type: object
+                      default: {}
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: true
+                        port:
+                          type: integer
+                          default: 8080
+                          minimum: 1
+                          maximum: 65535
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                        service:
+                          type: object
+                          default: {}
+                          properties:
+                            type:
+                              type: string
+                              default: ClusterIP
+                              enum:
+                                - ClusterIP
+                                - NodePort
+                                - LoadBalancer
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                        advertised:
+                          type: string
+                          pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                          maxLength: 1024
+                        route:
+                          type: object
+                          properties:
+                            gateway:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                                namespace:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  maxLength: 63
+                                sectionName:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                              required:
+                                - name
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                          required:
+                            - gateway
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Permissive
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                brokerTls:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      default: Enforcing
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    secretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                    - serverName
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                    tracePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                    clientMetrics:
+                      type: boolean
+                  required:
+                    - endpoint
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 60
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                nameServers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+                controllers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+              x-kubernetes-validations:
+                - rule: has(self.clusterRef) != has(self.nameServers)
+                  message: exactly one of `clusterRef` and `nameServers` says where the brokers are
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+                - rule: "!has(self.nameServers) || has(self.nameServers.ref) != has(self.nameServers.addresses)"
+                  message: exactly one of `ref` and `addresses` says where the name servers are
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServers
+                - rule: "!has(self.listeners.grpc.nodePort) || self.listeners.grpc.service.type != 'ClusterIP'"
+                  message: a node port needs `service.type` NodePort or LoadBalancer
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.nodePort
+                - rule: "!has(self.listeners.remoting.nodePort) || self.listeners.remoting.service.type != 'ClusterIP'"
+                  message: a node port needs `service.type` NodePort or LoadBalancer
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting.nodePort
+                - rule: has(self.listeners.remoting.advertised) || self.listeners.remoting.service.type == 'ClusterIP'
+                  message: "remoting clients outside of Kubernetes need `advertised`: the host:port at which they reach the Service"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting
+                - rule: "!has(self.listeners.remoting.route) || self.listeners.remoting.enabled && has(self.listeners.remoting.advertised)"
+                  message: "a route needs an enabled listener with `advertised`: the host:port of the Gateway"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting.route
+                - rule: "!has(self.listeners.grpc.route) || has(self.listeners.grpc.route.host) != (self.listeners.grpc.route.kind == 'TCPRoute')"
+                  message: a TLSRoute or GRPCRoute needs a `host`, and a TCPRoute cannot have one
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.route.host
+                - rule: "!has(self.listeners.grpc.route) || self.listeners.grpc.route.kind != 'GRPCRoute' || self.tls.mode != 'Enforcing'"
+                  message: "with `tls.mode: Enforcing` the proxy refuses the connections of a GRPCRoute: choose another kind, or the mode Permissive"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.route.kind
+                - rule: "!has(self.listeners.grpc.route) || self.listeners.grpc.route.kind != 'TLSRoute' || self.tls.mode != 'Disabled'"
+                  message: "with `tls.mode: Disabled` the proxy refuses the connections of a TLSRoute: choose another kind, or the mode Permissive"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.route.kind
+                - rule: (self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: self.tls.clientAuth == 'None' || has(self.tls.issuer.secretName)
+                  message: certificates of clients are checked against the `ca.crt` of a Secret; set `issuer.secretName`
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.clientAuth
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.namesrvAddr
+                - rule: "!has(self.config) || !('proxyMode' in self.config)"
+                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.proxyMode
+                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
+                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.grpcServerPort
+                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
+                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingListenPort
+                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
+                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingAccessAddr
+                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
+                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingAccessPort
+                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
+                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsTestModeEnable
+                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
+                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsCertPath
+                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
+                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsKeyPath
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                endpoints:
+                  type: array
+                  maxItems: 4
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 64
+                      internal:
+                        type: string
+                        maxLength: 1024
+                      external:
+                        type: string
+                        maxLength: 1024
+                    required:
+                      - name
+              default:
+                observedGeneration: -1
+          description: "Proxies: where gRPC clients and clients outside of Kubernetes connect. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: Ready
+          type: integer
+          jsonPath: .status.readyReplicas
+        - name: Endpoint
+          type: string
+          jsonPath: .status.endpoints[0].internal
+        - name: External
+          type: string
+          jsonPath: .status.endpoints[0].external
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+      subresources:
+        status: {}
+        scale:
+          specReplicasPath: .spec.replicas
+          statusReplicasPath: .status.replicas
+          labelSelectorPath: .status.selector
+      schema:
+        openAPIV3Schema:
+          type: object
           description: "Proxies: where gRPC clients and clients outside of Kubernetes connect."
           required:
             - spec
@@ -9617,6 +17593,402 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                topicName:
+                  type: string
+                  pattern: ^[%|a-zA-Z0-9_-]+$
+                  maxLength: 127
+                messageType:
+                  type: string
+                  default: Normal
+                  enum:
+                    - Normal
+                    - FIFO
+                    - Delay
+                    - Transaction
+                    - Priority
+                    - Lite
+                compacted:
+                  type: boolean
+                retentionHours:
+                  type: integer
+                  minimum: 1
+                  maximum: 999999
+                liteExpirationMinutes:
+                  type: integer
+                  minimum: 1
+                  maximum: 43200
+                idempotent:
+                  type: boolean
+                  default: false
+                queues:
+                  type: object
+                  default: {}
+                  properties:
+                    read:
+                      type: integer
+                      default: 8
+                      minimum: 1
+                      maximum: 1024
+                    write:
+                      type: integer
+                      default: 8
+                      minimum: 1
+                      maximum: 1024
+                permission:
+                  type: string
+                  default: ReadWrite
+                  enum:
+                    - ReadWrite
+                    - ReadOnly
+                    - None
+                quota:
+                  type: object
+                  properties:
+                    sendMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                grants:
+                  type: array
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - tenant
+                  items:
+                    type: object
+                    properties:
+                      tenant:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 63
+                      actions:
+                        type: array
+                        minItems: 1
+                        maxItems: 3
+                        items:
+                          type: string
+                          enum:
+                            - Pub
+                            - Sub
+                            - Get
+                        x-kubernetes-list-type: set
+                    required:
+                      - tenant
+                      - actions
+                brokerSets:
+                  type: array
+                  default: []
+                  maxItems: 32
+                  items:
+                    type: string
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    maxLength: 63
+                  x-kubernetes-list-type: set
+                attributes:
+                  type: object
+                  default: {}
+                  maxProperties: 32
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.topicName) || !self.topicName.matches('^(rmq_sys_.*|%RETRY%.*|%DLQ%.*|TBW102|SCHEDULE_TOPIC_XXXX|BenchmarkTest|RMQ_SYS_TRANS_HALF_TOPIC|RMQ_SYS_TRACE_TOPIC|RMQ_SYS_TRANS_OP_HALF_TOPIC|TRANS_CHECK_MAX_TIME_TOPIC|SELF_TEST_TOPIC|OFFSET_MOVED_EVENT|CHECKPOINT_TOPIC)$')"
+                  message: brokers keep that topic for themselves; use another name
+                  reason: FieldValueForbidden
+                  fieldPath: .topicName
+                - rule: self.queues.write <= self.queues.read
+                  message: "what is written must be read: `write` is at most `read`"
+                  reason: FieldValueForbidden
+                  fieldPath: .queues
+                - rule: "!('message.type' in self.attributes)"
+                  message: message.type is said by `messageType`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!('message.idempotent' in self.attributes)"
+                  message: message.idempotent is said by `idempotent`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.compacted) || !('cleanup.policy' in self.attributes)"
+                  message: cleanup.policy is said by `compacted`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.retentionHours) || !('retention.hours' in self.attributes)"
+                  message: retention.hours is said by `retentionHours`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.liteExpirationMinutes) || !('lite.topic.expiration' in self.attributes)"
+                  message: lite.topic.expiration is said by `liteExpirationMinutes`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.compacted) || !self.compacted || (!has(self.retentionHours) && self.messageType != 'Lite')"
+                  message: "a compacted topic cannot have `retentionHours` or `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
+                - rule: "!has(self.liteExpirationMinutes) || self.messageType == 'Lite'"
+                  message: "it needs `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .liteExpirationMinutes
+                - rule: self.messageType == oldSelf.messageType
+                  message: it cannot change
+                  reason: FieldValueForbidden
+                  fieldPath: .messageType
+                - rule: "(!has(self.compacted) && !has(oldSelf.compacted)) || (has(self.compacted) ? self.compacted : 'cleanup.policy' in self.attributes && self.attributes['cleanup.policy'] == 'COMPACTION') == (has(oldSelf.compacted) ? oldSelf.compacted : 'cleanup.policy' in oldSelf.attributes && oldSelf.attributes['cleanup.policy'] == 'COMPACTION')"
+                  message: it cannot change; create another topic
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                topicName:
+                  type: string
+                  maxLength: 253
+                leaving:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 127
+                      step:
+                        type: string
+                        enum:
+                          - Reading
+                          - Removing
+                      since:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      blockers:
+                        type: array
+                        maxItems: 5
+                        items:
+                          type: string
+                          maxLength: 512
+                        x-kubernetes-list-type: atomic
+                    required:
+                      - name
+                      - step
+                      - since
+                shrink:
+                  type: object
+                  properties:
+                    readQueues:
+                      type: integer
+                      minimum: 1
+                      maximum: 1024
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    blockers:
+                      type: array
+                      maxItems: 5
+                      items:
+                        type: string
+                        maxLength: 512
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - readQueues
+                    - since
+                brokerStatus:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 127
+                      readQueues:
+                        type: integer
+                        minimum: 0
+                        maximum: 65535
+                      writeQueues:
+                        type: integer
+                        minimum: 0
+                        maximum: 65535
+                    required:
+                      - name
+                      - readQueues
+                      - writeQueues
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: has(self.spec.topicName) || (!self.metadata.name.contains('.') && size(self.metadata.name) <= 127)
+              message: metadata.name cannot be the name of a topic, which has at most 127 letters and no dots; set topicName
+              reason: FieldValueForbidden
+              fieldPath: .spec.topicName
+            - rule: "has(self.spec.topicName) ? (has(oldSelf.spec.topicName) ? self.spec.topicName == oldSelf.spec.topicName : self.spec.topicName == self.metadata.name) : (!has(oldSelf.spec.topicName) || oldSelf.spec.topicName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.topicName
+          description: A topic of a cluster. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: Topic
+          type: string
+          jsonPath: .status.topicName
+        - name: Type
+          type: string
+          jsonPath: .spec.messageType
+        - name: Queues
+          type: integer
+          jsonPath: .spec.queues.write
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Permission
+          type: string
+          jsonPath: .spec.permission
+          priority: 1
+        - name: Deletion
+          type: string
+          jsonPath: .spec.deletionPolicy
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: A topic of a cluster.
           required:
             - spec
@@ -10073,6 +18445,296 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                groupName:
+                  type: string
+                  pattern: ^[%|a-zA-Z0-9_-]+$
+                  maxLength: 255
+                consume:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: true
+                    broadcast:
+                      type: boolean
+                      default: true
+                    orderly:
+                      type: boolean
+                      default: false
+                retry:
+                  type: object
+                  default: {}
+                  properties:
+                    maxTimes:
+                      type: integer
+                      default: 16
+                      minimum: 0
+                      maximum: 1000
+                    queues:
+                      type: integer
+                      default: 1
+                      minimum: 1
+                      maximum: 1024
+                    delays:
+                      type: array
+                      minItems: 1
+                      maxItems: 64
+                      items:
+                        type: string
+                        pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                        maxLength: 32
+                      x-kubernetes-list-type: atomic
+                    exponential:
+                      type: object
+                      properties:
+                        initial:
+                          type: string
+                          default: 5s
+                          pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                          maxLength: 32
+                        max:
+                          type: string
+                          default: 2h
+                          pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                          maxLength: 32
+                        multiplier:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 100
+                priorityFactor:
+                  type: integer
+                  minimum: 0
+                  maximum: 100
+                canary:
+                  type: object
+                  properties:
+                    messages:
+                      type: string
+                      minLength: 1
+                      maxLength: 255
+                    consumers:
+                      type: string
+                      minLength: 1
+                      maxLength: 255
+                    timeout:
+                      type: string
+                      default: 30s
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                  required:
+                    - messages
+                    - consumers
+                lite:
+                  type: object
+                  properties:
+                    topic:
+                      type: string
+                      pattern: ^[%|a-zA-Z0-9_-]+$
+                      maxLength: 127
+                    exclusive:
+                      type: boolean
+                      default: false
+                    wildcard:
+                      type: boolean
+                      default: false
+                    resetOnTakeover:
+                      type: boolean
+                      default: false
+                    resetOnUnsubscribe:
+                      type: boolean
+                      default: false
+                    subscriptionsMax:
+                      type: integer
+                      default: 2000
+                      minimum: 1
+                      maximum: 1000000000
+                  required:
+                    - topic
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.groupName) || !self.groupName.matches('^(CID_RMQ_SYS_.*|TOOLS_CONSUMER|FILTERSRV_CONSUMER|SELF_TEST_C_GROUP|CID_ONS-HTTP-PROXY|CID_ONSAPI_PULL|CID_ONSAPI_PERMISSION|CID_ONSAPI_OWNER|CID_RMQ_SYS_TRANS)$')"
+                  message: brokers keep that group for themselves; use another name
+                  reason: FieldValueForbidden
+                  fieldPath: .groupName
+                - rule: "!has(self.retry.delays) || !has(self.retry.exponential)"
+                  message: expected `delays` or `exponential`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .retry
+                - rule: "!has(self.lite) || !self.lite.exclusive || !self.lite.wildcard"
+                  message: expected `exclusive` or `wildcard`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: "!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive"
+                  message: "`resetOnTakeover` needs `exclusive`"
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: "!has(self.canary) || !has(self.lite)"
+                  message: a group that consumes lite topics cannot have a canary
+                  reason: FieldValueForbidden
+                  fieldPath: .canary
+                - rule: "!has(self.canary) || duration(self.canary.timeout) >= duration('1s') && duration(self.canary.timeout) <= duration('24h')"
+                  message: expected 1s to 24h
+                  reason: FieldValueForbidden
+                  fieldPath: .canary.timeout
+                - rule: has(self.lite) || !has(oldSelf.lite)
+                  message: it cannot be removed, because the brokers would keep it; use another group
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                groupName:
+                  type: string
+                  maxLength: 253
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: has(self.spec.groupName) || (!self.metadata.name.contains('.') && size(self.metadata.name) <= 255)
+              message: metadata.name cannot be the name of a group, which has at most 255 letters and no dots; set groupName
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupName
+            - rule: "has(self.spec.groupName) ? (has(oldSelf.spec.groupName) ? self.spec.groupName == oldSelf.spec.groupName : self.spec.groupName == self.metadata.name) : (!has(oldSelf.spec.groupName) || oldSelf.spec.groupName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupName
+          description: A group of consumers of a cluster. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: Group
+          type: string
+          jsonPath: .status.groupName
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Deletion
+          type: string
+          jsonPath: .spec.deletionPolicy
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: A group of consumers of a cluster.
           required:
             - spec
@@ -10399,6 +19061,338 @@ spec:
     - name: v1alpha1
       served: true
       storage: true
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: User
+          type: string
+          jsonPath: .status.userName
+        - name: Type
+          type: string
+          jsonPath: .spec.type
+        - name: Secret
+          type: string
+          jsonPath: .status.secretName
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Tenant
+          type: string
+          jsonPath: .status.tenant
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                userName:
+                  type: string
+                  pattern: ^[A-Za-z0-9_.@%|+=-]+$
+                  maxLength: 128
+                type:
+                  type: string
+                  default: Normal
+                  enum:
+                    - Normal
+                    - Super
+                    - TenantAdmin
+                tenant:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                enabled:
+                  type: boolean
+                  default: true
+                serviceAccountName:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+                oidc:
+                  type: object
+                  properties:
+                    issuer:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    subject:
+                      type: string
+                      pattern: ^\S(.*\S)?$
+                      maxLength: 255
+                  required:
+                    - issuer
+                    - subject
+                certificateSubject:
+                  type: string
+                  pattern: ^\S(.*\S)?$
+                  maxLength: 255
+                password:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                    secretName:
+                      type: string
+                    overlap:
+                      type: string
+                      default: 24h
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                policies:
+                  type: array
+                  default: []
+                  maxItems: 500
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - resource
+                  items:
+                    type: object
+                    properties:
+                      resource:
+                        type: string
+                        pattern: ^(\*|(Cluster|Namespace|Topic|Group):([^*\s]+\*?|\*))$
+                        maxLength: 300
+                      actions:
+                        type: array
+                        minItems: 1
+                        maxItems: 8
+                        items:
+                          type: string
+                          enum:
+                            - All
+                            - Pub
+                            - Sub
+                            - Create
+                            - Update
+                            - Delete
+                            - Get
+                            - List
+                        x-kubernetes-list-type: atomic
+                      decision:
+                        type: string
+                        default: Allow
+                        enum:
+                          - Allow
+                          - Deny
+                      sourceIps:
+                        type: array
+                        default: []
+                        maxItems: 100
+                        items:
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
+                    required:
+                      - resource
+                      - actions
+                quota:
+                  type: object
+                  properties:
+                    sendMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    connections:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                deletionPolicy:
+                  type: string
+                  default: Delete
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.oidc) || !has(self.serviceAccountName) && self.oidc.issuer != 'kubernetes'"
+                  message: for a service account, set only `serviceAccountName`
+                  reason: FieldValueForbidden
+                  fieldPath: .oidc
+                - rule: self.type != 'Super' || !has(self.clusterRef.__namespace__)
+                  message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
+                  reason: FieldValueForbidden
+                  fieldPath: .type
+                - rule: "!has(self.tenant) || self.type != 'Super'"
+                  message: "a user of a tenant cannot be Super; use `type: TenantAdmin`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tenant
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                userName:
+                  type: string
+                  maxLength: 253
+                tenant:
+                  type: string
+                  maxLength: 253
+                secretName:
+                  type: string
+                  maxLength: 253
+                configMapName:
+                  type: string
+                  maxLength: 253
+                rotation:
+                  type: object
+                  properties:
+                    step:
+                      type: string
+                      enum:
+                        - Announcing
+                        - Retiring
+                    until:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - step
+                    - until
+                passwordRequest:
+                  type: object
+                  properties:
+                    hash:
+                      type: string
+                      maxLength: 64
+                    pendingSince:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - hash
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: size(self.metadata.name) <= 128
+              message: expected at most 128 characters
+              reason: FieldValueForbidden
+              fieldPath: .metadata.name
+            - rule: "has(self.spec.userName) ? (has(oldSelf.spec.userName) ? self.spec.userName == oldSelf.spec.userName : self.spec.userName == self.metadata.name) : (!has(oldSelf.spec.userName) || oldSelf.spec.userName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.userName
+          description: A user of a cluster, with its password and its access rules. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
       additionalPrinterColumns:
         - name: Cluster
           type: string
@@ -10801,6 +19795,316 @@ spec:
     - name: v1alpha1
       served: true
       storage: true
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: Prefixes
+          type: string
+          jsonPath: .status.prefixes
+        - name: Topics
+          type: integer
+          jsonPath: .status.use.topics
+        - name: Users
+          type: integer
+          jsonPath: .status.use.users
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Namespaces
+          type: string
+          jsonPath: .spec.namespaces
+          priority: 1
+        - name: Other users
+          type: string
+          jsonPath: .status.otherUsers
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                tenantName:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                prefixes:
+                  type: array
+                  default: []
+                  maxItems: 32
+                  items:
+                    type: string
+                    pattern: ^[a-zA-Z0-9][%|a-zA-Z0-9_-]*$
+                    maxLength: 127
+                  x-kubernetes-list-type: set
+                namespaces:
+                  type: array
+                  default: []
+                  maxItems: 100
+                  items:
+                    type: string
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    maxLength: 63
+                  x-kubernetes-list-type: set
+                limits:
+                  type: object
+                  properties:
+                    topics:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    queues:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    groups:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    liteTopics:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    users:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    connections:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    locks:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    timers:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    storedBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    sendMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                weight:
+                  type: integer
+                  default: 1
+                  minimum: 1
+                  maximum: 100
+                grants:
+                  type: array
+                  default: []
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - topic
+                  items:
+                    type: object
+                    properties:
+                      topic:
+                        type: string
+                        pattern: ^[%|a-zA-Z0-9_-]+$
+                        maxLength: 127
+                      actions:
+                        type: array
+                        minItems: 1
+                        maxItems: 3
+                        items:
+                          type: string
+                          enum:
+                            - Pub
+                            - Sub
+                            - Get
+                        x-kubernetes-list-type: set
+                    required:
+                      - topic
+                      - actions
+                keepExistingRules:
+                  type: boolean
+                  default: false
+                otherUsers:
+                  type: string
+                  default: Keep
+                  enum:
+                    - Keep
+                    - Disable
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.clusterRef.__namespace__)"
+                  message: a Tenant must be in the namespace of its cluster; leave `namespace` out
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                tenantName:
+                  type: string
+                  maxLength: 253
+                prefixes:
+                  type: array
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                granted:
+                  type: array
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                otherUsers:
+                  type: array
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                use:
+                  type: object
+                  maxProperties: 64
+                  additionalProperties:
+                    type: integer
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "has(self.spec.tenantName) ? (has(oldSelf.spec.tenantName) ? self.spec.tenantName == oldSelf.spec.tenantName : self.spec.tenantName == self.metadata.name) : (!has(oldSelf.spec.tenantName) || oldSelf.spec.tenantName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.tenantName
+          description: "A team on a shared cluster: its names, its namespaces and its limits. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
       additionalPrinterColumns:
         - name: Cluster
           type: string

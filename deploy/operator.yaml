@@ -1,6 +1,6 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 89c5935f49242cf5
+# chart f4f7266d341702c3
 # text fbd66cd6a0c2dec8
 ---
 apiVersion: v1

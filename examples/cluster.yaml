@@ -2,7 +2,7 @@
 # proxies, and two groups of three brokers, each with a copy of the group's messages.
 #
 #   bin/gantry up -f examples/cluster.yaml
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: shop

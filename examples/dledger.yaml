@@ -1,6 +1,6 @@
 # Three brokers that elect their master themselves, without controllers.
 # It runs with `gantry up -f` and with `kubectl apply -f`.
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: dledger

@@ -2,7 +2,7 @@
 # and monitoring. A topic and a consumer group are declared beside it.
 #
 #   kubectl apply -n mq -f examples/kubernetes.yaml
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: orders
@@ -47,7 +47,7 @@ spec:
   monitoring: { dashboards: true }
   deletionPolicy: Retain
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: Topic
 metadata:
   name: order-events
@@ -56,7 +56,7 @@ spec:
   topicName: order_events
   queues: { read: 8, write: 8 }
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: ConsumerGroup
 metadata:
   name: billing

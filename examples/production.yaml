@@ -3,7 +3,7 @@
 # each field, and how to size it.
 #
 #   kubectl apply -n mq -f examples/production.yaml
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: orders

@@ -1,7 +1,7 @@
 # A small cluster: one name server, broker, proxy and dashboard. Good for a first message and tests.
 #
 #   bin/gantry up -f examples/quickstart.yaml
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: quickstart

@@ -3,7 +3,7 @@
 #   bin/gantry up -f examples/site-east.yaml
 #   bin/gantry up -f examples/site-west.yaml --nameserver 127.0.0.1:9877
 #   bin/gantry admin site switchover --name orders-west
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: orders # The same at both sites.

@@ -1,5 +1,5 @@
 # The standby of site-east.yaml, which has the commands.
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: orders # The same at both sites.

@@ -3,7 +3,7 @@
 # operator must watch both namespaces: docs/guides/tenants-on-kubernetes.md.
 #
 #   kubectl apply -f examples/tenant.yaml
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: Tenant
 metadata: { name: red, namespace: mq }
 spec:
@@ -12,7 +12,7 @@ spec:
   limits: { topics: 50, storedBytes: 100Gi }
 ---
 # The team writes the rest.
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: Topic
 metadata: { name: carts, namespace: red }
 spec:
@@ -23,7 +23,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: { name: web, namespace: red }
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: User
 metadata: { name: web, namespace: red }
 spec:

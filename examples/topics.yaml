@@ -1,7 +1,7 @@
 # For the operator: special topics and their groups, for the cluster of kubernetes.yaml.
 #
 #   kubectl apply -n mq -f examples/topics.yaml
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: Topic
 metadata:
   name: jobs
@@ -11,7 +11,7 @@ spec:
   queues: { read: 4, write: 4 } # The priorities 0 to 3.
   retentionHours: 12
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: ConsumerGroup
 metadata:
   name: workers
@@ -19,7 +19,7 @@ spec:
   clusterRef: { name: orders }
   priorityFactor: 90 # One pop in ten ignores the priorities, so that low ones do not starve.
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: Topic
 metadata:
   name: chats
@@ -28,7 +28,7 @@ spec:
   messageType: Lite # Each chat is a lite topic, which its first message creates.
   liteExpirationMinutes: 1440
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: ConsumerGroup
 metadata:
   name: chat-gateways
@@ -36,7 +36,7 @@ spec:
   clusterRef: { name: orders }
   lite: { topic: chats, exclusive: true } # The gateway that subscribed last gets the chat.
 ---
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: Topic
 metadata:
   name: prices

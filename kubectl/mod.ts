@@ -26,3 +26,4 @@ export { livenessText, OperatorLeases, type OperatorLiveness } from './operator-
 export { redact } from './report/redaction.ts';
 export { collectReport } from './report/report.ts';
 export { fetchRestartProgress, restartProgress } from './restart-progress.ts';
+export { setStorageVersion } from './storage-version.ts';

@@ -62,7 +62,7 @@ test('the operator is read', () => {
 
 test('names of ours are written in the vocabulary alone', () => {
   const isApiVersion = (found: string): boolean =>
-    found === 'manifest/fields/metadata.ts: gantrymq.io/v1alpha1';
+    found.startsWith('manifest/fields/metadata.ts: gantrymq.io/v1');
   expect(ownNames(sources).filter((found) => !isApiVersion(found))).toEqual([]);
 });
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { crds } from './crds.ts';
 
-/** `kubectl apply` stores a copy in an annotation, whose limit is 262,144 bytes. */
-const BYTES_MAX = 200 * 1024;
+/** `kubectl apply` stores a copy in an annotation. All annotations may have 256 KiB together. */
+const BYTES_MAX = 254 * 1024;
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -31,12 +31,26 @@ function at(schema: Json, path: string): Json | undefined {
 }
 
 describe.each(crds().map((crd) => [crd.spec.names.kind, crd] as const))('%s', (_kind, crd) => {
-  const [version] = crd.spec.versions;
+  const [oldest, version] = crd.spec.versions;
   const root: Json = version?.schema.openAPIV3Schema ?? {};
   const all = [...schemas(root)];
 
   test('is small enough for a plain `kubectl apply`', () => {
-    expect(JSON.stringify(crd).length).toBeLessThan(BYTES_MAX);
+    // Go writes each of these characters as an escape of six.
+    const text = JSON.stringify(crd).replaceAll(/[<>&]/g, '\\u0000');
+    expect(Buffer.byteLength(text)).toBeLessThan(BYTES_MAX);
+  });
+
+  test('both versions differ only in descriptions, so they need no conversion', () => {
+    const apartFrom = ['description', 'name', 'storage'];
+    const [oldText, newText] = [oldest, version].map((one) =>
+      JSON.stringify(one, (key, value: unknown) =>
+        apartFrom.includes(key) && typeof value !== 'object' ? undefined : value,
+      ),
+    );
+    expect(oldText).toBe(newText);
+    expect(oldest).toMatchObject({ name: 'v1alpha1', storage: true });
+    expect(version).toMatchObject({ name: 'v1', storage: false });
   });
 
   test('every schema has a type, and nothing that a structural schema may not have', () => {

@@ -2,14 +2,18 @@
  * Makes `crds/`: the kinds of manifest/ in the form that the API server needs. This is a structural
  * schema: every property has a type, pruning removes unknown fields from closed blocks, patterns of
  * keys and rules across fields are in CEL, and lists have their keys. Keywords that only our own
- * checks need (`expected`, `additionalProperties: false`) are left out.
+ * checks need (`expected`, `additionalProperties: false`) are left out. ADR 76 explains the two
+ * versions.
  */
 import { formatYaml } from '../config/yaml/mod.ts';
 import {
+  API_VERSION,
+  API_VERSIONS,
   type Definition,
   definitions,
   type KindName,
   kinds,
+  OLDEST_API_VERSION,
   type StatedRule,
 } from '../manifest/mod.ts';
 import type { Source } from './architecture.ts';
@@ -17,7 +21,6 @@ import type { Source } from './architecture.ts';
 type Json = Readonly<Record<string, unknown>>;
 
 const GROUP = 'gantrymq.io';
-const VERSION = 'v1alpha1';
 const NOTICE = '# Made by `npm run generate` from manifest/kinds: change that.\n';
 
 /** Every file of `crds/`. */
@@ -37,6 +40,12 @@ export function crds() {
 }
 
 function crdOf(kind: KindName, { plural, shortName, doc, columns, scale }: Definition) {
+  const schema = objectSchema(kind, doc);
+  // With all descriptions twice, a CRD would be too large for the annotation of `kubectl apply`.
+  const shortSchema = {
+    ...withoutDescriptions(schema),
+    description: `${doc} The fields are those of ${API_VERSION}, which describes them.`,
+  };
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -52,18 +61,25 @@ function crdOf(kind: KindName, { plural, shortName, doc, columns, scale }: Defin
         shortNames: [shortName],
         categories: ['rocketmq'],
       },
-      versions: [
-        {
-          name: VERSION,
-          served: true,
-          storage: true,
-          additionalPrinterColumns: columns,
-          subresources: { status: {}, ...(scale === undefined ? {} : { scale }) },
-          schema: { openAPIV3Schema: objectSchema(kind, doc) },
-        },
-      ],
+      versions: API_VERSIONS.map((version) => ({
+        name: version.slice(GROUP.length + 1),
+        served: true,
+        // Once objects may be stored in a newer version, the CRDs of older releases are refused.
+        storage: version === OLDEST_API_VERSION,
+        additionalPrinterColumns: columns,
+        subresources: { status: {}, ...(scale === undefined ? {} : { scale }) },
+        schema: { openAPIV3Schema: version === API_VERSION ? schema : shortSchema },
+      })),
     },
   };
+}
+
+function withoutDescriptions(schema: Json): Json {
+  // A field with the name `description` has a schema as its value, and stays.
+  const text = JSON.stringify(schema, (key, value: unknown) =>
+    key === 'description' && typeof value === 'string' ? undefined : value,
+  );
+  return JSON.parse(text) as Json;
 }
 
 /**

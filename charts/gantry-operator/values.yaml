@@ -26,6 +26,9 @@ crds:
   # Installs and upgrades the CustomResourceDefinitions with this release. They and all clusters
   # stay when the release is uninstalled. With several releases, turn it off in all but one.
   create: true
+  # The version in which Kubernetes stores objects: v1alpha1 or v1. Both are always served. Set it
+  # to the version that you gave to `kubectl gantry storage-version`.
+  storageVersion: v1alpha1
 
 rbac:
   # If false, an administrator must grant the rules of files/rbac.yaml.

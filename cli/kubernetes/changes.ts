@@ -14,6 +14,7 @@ import {
   requireSet,
   type SetState,
   scaling,
+  setStorageVersion,
 } from '../../kubectl/mod.ts';
 import { annotations } from '../../manifest/mod.ts';
 import { requireConsent } from '../admin/consent.ts';
@@ -128,4 +129,11 @@ function cancelling(kubectl: Kubectl, { cluster }: LiveCluster, { index }: SetSt
 function reminder({ cluster }: LiveCluster, { index }: SetState, groups: number): string {
   const path = `brokerSets[${cluster.spec.brokerSets[index]?.name}].groups`;
   return `Write ${groups} to ${path} in your manifest too: applying the old one would undo this`;
+}
+
+export async function storeAs(kubectl: Kubectl, version: string): Promise<void> {
+  await setStorageVersion(kubectl, version, (crd, count) => {
+    print(`${crd}: ${count} stored as ${version}`);
+  });
+  print(`If Helm installs the CRDs, set its value crds.storageVersion=${version}.`);
 }

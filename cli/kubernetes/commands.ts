@@ -2,7 +2,7 @@
  * The commands for clusters on Kubernetes: `gantry kubernetes …`, and `kubectl gantry …` where
  * `kubectl-gantry` is on the PATH. Each is loaded only when it runs.
  */
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import type { Kubectl, KubectlOptions } from '../../kubectl/mod.ts';
 import { secondsMs, wholeNumber } from '../admin/arguments.ts';
 
@@ -19,6 +19,7 @@ export function addKubernetes(kubernetes: Command): void {
   addChanges(kubernetes);
   addDrain(kubernetes);
   addInspection(kubernetes);
+  addStorageVersion(kubernetes);
 }
 
 /** Adds the options that select a Kubernetes and a namespace; they may also precede the command. */
@@ -101,6 +102,18 @@ function addDrain(kubernetes: Command): void {
     .action(async (cluster: string, set: string, options, command: Command) => {
       const { drain } = await import('./changes.ts');
       await drain(await kubectlFor(command), { cluster, set }, options);
+    });
+}
+
+function addStorageVersion(kubernetes: Command): void {
+  withKubectlOptions(kubernetes.command('storage-version'))
+    .description('store the objects of all namespaces in one version of the CRDs')
+    .addArgument(
+      new Argument('<version>', 'v1, or v1alpha1 before a rollback').choices(['v1', 'v1alpha1']),
+    )
+    .action(async (version: string, _options, command: Command) => {
+      const { storeAs } = await import('./changes.ts');
+      await storeAs(await kubectlFor(command), version);
     });
 }
 

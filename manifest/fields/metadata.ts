@@ -1,9 +1,13 @@
 /** The fields that every manifest has besides its spec. */
 import Type, { type Static, type TSchema } from 'typebox';
 import { block } from '../schema/block.ts';
-import { anyTextMap, dnsLabel } from '../schema/scalars.ts';
+import { anyTextMap, dnsLabel, oneOf } from '../schema/scalars.ts';
 
-export const API_VERSION = 'gantrymq.io/v1alpha1';
+/** The version for new manifests. */
+export const API_VERSION = 'gantrymq.io/v1';
+/** It has the same fields. The operator uses it, because the CRDs of every release serve it. */
+export const OLDEST_API_VERSION = 'gantrymq.io/v1alpha1';
+export const API_VERSIONS = [OLDEST_API_VERSION, API_VERSION] as const;
 
 /** The default namespace. */
 const DEFAULT_NAMESPACE = 'default';
@@ -46,7 +50,7 @@ export const manifestOf = <const Kind extends string, Spec extends TSchema>(
   spec: Spec,
 ) =>
   block({
-    apiVersion: Type.Literal(API_VERSION),
+    apiVersion: oneOf(API_VERSIONS),
     kind: Type.Literal(kind),
     metadata: componentMetadata,
     spec,
@@ -60,7 +64,7 @@ export const entityManifestOf = <const Kind extends string, Spec extends TSchema
   spec: Spec,
 ) =>
   block({
-    apiVersion: Type.Literal(API_VERSION),
+    apiVersion: oneOf(API_VERSIONS),
     kind: Type.Literal(kind),
     metadata: entityMetadata,
     spec,

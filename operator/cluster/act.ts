@@ -116,8 +116,8 @@ async function annotate(
 }
 
 /** Manifests of components are made by the operator, so they are complete. */
-function desired({ manifest }: Child): Desired {
-  return manifest as unknown as Desired;
+function desired({ kind, manifest }: Child): Desired {
+  return { ...manifest, apiVersion: resourceByKind[kind].apiVersion } as unknown as Desired;
 }
 
 function keyIn({ metadata: { namespace } }: KubeObject, { name }: LiveChild) {

@@ -75,9 +75,10 @@ export class KubeContext {
     };
   }
 
-  /** Writes an object as a user would. */
+  /** Writes an object as a user would, in any version. It is read in the operator's version. */
   put<T extends KubeObject>(desired: Desired & Readonly<Json>): T {
-    return this.#write(resourceFor(desired), desired as unknown as Json) as T;
+    const resource = resourceFor(desired);
+    return this.#write(resource, { ...desired, apiVersion: resource.apiVersion }) as T;
   }
 
   find<T extends KubeObject>(resource: Resource, name: string, namespace = 'shop'): T | undefined {

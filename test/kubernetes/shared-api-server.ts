@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type ApiServer, startApiServer } from './api-server.ts';
+import type { KubeObject } from './kube-api.ts';
 
 const CRDS = fileURLToPath(new URL('../../crds', import.meta.url));
 
@@ -52,9 +53,22 @@ export async function borrowApiServer(): Promise<ApiServer> {
   return { ...server, close, [Symbol.asyncDispose]: close };
 }
 
+/** The objects of our kinds as etcd has them, which no request to the API server shows. */
+export async function storedObjects({ kubeconfig }: ApiServer): Promise<readonly KubeObject[]> {
+  const range = { key: btoa('/registry/gantrymq.io/'), range_end: btoa('/registry/gantrymq.io0') };
+  const { kvs } = (await callEtcd(etcdOf(kubeconfig), 'range', range)) as {
+    kvs: readonly { value: string }[];
+  };
+  return kvs.map(({ value }) => JSON.parse(atob(value)) as KubeObject);
+}
+
+function etcdOf(kubeconfig: string): string {
+  return readFileSync(join(dirname(kubeconfig), 'etcd-url'), 'utf8').trim();
+}
+
 /** Returns whether the server has only the objects of its start. The first call records them. */
 async function reset({ kubeconfig }: ApiServer): Promise<boolean> {
-  const etcd = readFileSync(join(dirname(kubeconfig), 'etcd-url'), 'utf8').trim();
+  const etcd = etcdOf(kubeconfig);
   const file = join(dirname(kubeconfig), 'first-revisions.json');
   if (!existsSync(file)) {
     writeFileSync(file, JSON.stringify(await readRevisions(etcd)));

@@ -6,7 +6,7 @@
 import { parseAllDocuments } from 'yaml';
 import { EARLIER_VERSIONS } from '../../command/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
-import { API_VERSION, definitions, type KindName } from '../../manifest/mod.ts';
+import { API_VERSION, API_VERSIONS, definitions, type KindName } from '../../manifest/mod.ts';
 import type { Source } from '../architecture.ts';
 import type { RoleRules } from './rules.ts';
 
@@ -118,15 +118,18 @@ function serviceVersion({ rules, operator, version }: BundleParts): object {
 const DESCRIPTION =
   "Runs messaging clusters that speak Apache RocketMQ 5's protocols, and keeps them as declared.";
 
+/** A bundle must own every version of its CRDs. Consoles offer the first one. */
 function ownedKinds(): object[] {
-  const [group = '', version] = API_VERSION.split('/');
-  return Object.entries(definitions).map(([kind, { plural, doc }]) => ({
-    name: `${plural}.${group}`,
-    version,
-    kind,
-    displayName: kind,
-    description: doc,
-  }));
+  return API_VERSIONS.toReversed().flatMap((apiVersion) => {
+    const [group = '', version] = apiVersion.split('/');
+    return Object.entries(definitions).map(([kind, { plural, doc }]) => ({
+      name: `${plural}.${group}`,
+      version,
+      kind,
+      displayName: kind,
+      description: doc,
+    }));
+  });
 }
 
 const nameServers = { ref: { name: 'example' } };

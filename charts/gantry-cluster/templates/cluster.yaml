@@ -1,4 +1,4 @@
-apiVersion: gantrymq.io/v1alpha1
+apiVersion: gantrymq.io/v1
 kind: RocketMQCluster
 metadata:
   name: {{ .Values.name | default .Release.Name }}

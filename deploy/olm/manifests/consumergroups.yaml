@@ -45,6 +45,296 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                groupName:
+                  type: string
+                  pattern: ^[%|a-zA-Z0-9_-]+$
+                  maxLength: 255
+                consume:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: true
+                    broadcast:
+                      type: boolean
+                      default: true
+                    orderly:
+                      type: boolean
+                      default: false
+                retry:
+                  type: object
+                  default: {}
+                  properties:
+                    maxTimes:
+                      type: integer
+                      default: 16
+                      minimum: 0
+                      maximum: 1000
+                    queues:
+                      type: integer
+                      default: 1
+                      minimum: 1
+                      maximum: 1024
+                    delays:
+                      type: array
+                      minItems: 1
+                      maxItems: 64
+                      items:
+                        type: string
+                        pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                        maxLength: 32
+                      x-kubernetes-list-type: atomic
+                    exponential:
+                      type: object
+                      properties:
+                        initial:
+                          type: string
+                          default: 5s
+                          pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                          maxLength: 32
+                        max:
+                          type: string
+                          default: 2h
+                          pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                          maxLength: 32
+                        multiplier:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 100
+                priorityFactor:
+                  type: integer
+                  minimum: 0
+                  maximum: 100
+                canary:
+                  type: object
+                  properties:
+                    messages:
+                      type: string
+                      minLength: 1
+                      maxLength: 255
+                    consumers:
+                      type: string
+                      minLength: 1
+                      maxLength: 255
+                    timeout:
+                      type: string
+                      default: 30s
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                  required:
+                    - messages
+                    - consumers
+                lite:
+                  type: object
+                  properties:
+                    topic:
+                      type: string
+                      pattern: ^[%|a-zA-Z0-9_-]+$
+                      maxLength: 127
+                    exclusive:
+                      type: boolean
+                      default: false
+                    wildcard:
+                      type: boolean
+                      default: false
+                    resetOnTakeover:
+                      type: boolean
+                      default: false
+                    resetOnUnsubscribe:
+                      type: boolean
+                      default: false
+                    subscriptionsMax:
+                      type: integer
+                      default: 2000
+                      minimum: 1
+                      maximum: 1000000000
+                  required:
+                    - topic
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.groupName) || !self.groupName.matches('^(CID_RMQ_SYS_.*|TOOLS_CONSUMER|FILTERSRV_CONSUMER|SELF_TEST_C_GROUP|CID_ONS-HTTP-PROXY|CID_ONSAPI_PULL|CID_ONSAPI_PERMISSION|CID_ONSAPI_OWNER|CID_RMQ_SYS_TRANS)$')"
+                  message: brokers keep that group for themselves; use another name
+                  reason: FieldValueForbidden
+                  fieldPath: .groupName
+                - rule: "!has(self.retry.delays) || !has(self.retry.exponential)"
+                  message: expected `delays` or `exponential`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .retry
+                - rule: "!has(self.lite) || !self.lite.exclusive || !self.lite.wildcard"
+                  message: expected `exclusive` or `wildcard`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: "!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive"
+                  message: "`resetOnTakeover` needs `exclusive`"
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: "!has(self.canary) || !has(self.lite)"
+                  message: a group that consumes lite topics cannot have a canary
+                  reason: FieldValueForbidden
+                  fieldPath: .canary
+                - rule: "!has(self.canary) || duration(self.canary.timeout) >= duration('1s') && duration(self.canary.timeout) <= duration('24h')"
+                  message: expected 1s to 24h
+                  reason: FieldValueForbidden
+                  fieldPath: .canary.timeout
+                - rule: has(self.lite) || !has(oldSelf.lite)
+                  message: it cannot be removed, because the brokers would keep it; use another group
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                groupName:
+                  type: string
+                  maxLength: 253
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: has(self.spec.groupName) || (!self.metadata.name.contains('.') && size(self.metadata.name) <= 255)
+              message: metadata.name cannot be the name of a group, which has at most 255 letters and no dots; set groupName
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupName
+            - rule: "has(self.spec.groupName) ? (has(oldSelf.spec.groupName) ? self.spec.groupName == oldSelf.spec.groupName : self.spec.groupName == self.metadata.name) : (!has(oldSelf.spec.groupName) || oldSelf.spec.groupName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupName
+          description: A group of consumers of a cluster. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: Group
+          type: string
+          jsonPath: .status.groupName
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Deletion
+          type: string
+          jsonPath: .spec.deletionPolicy
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: A group of consumers of a cluster.
           required:
             - spec

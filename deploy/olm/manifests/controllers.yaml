@@ -50,6 +50,757 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                replicas:
+                  type: integer
+                  default: 3
+                  enum:
+                    - 1
+                    - 3
+                    - 5
+                storage:
+                  type: object
+                  default: {}
+                  properties:
+                    size:
+                      type: string
+                      default: 5Gi
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    storageClassName:
+                      type: string
+                      maxLength: 253
+                    migrate:
+                      type: boolean
+                      default: false
+                    volumeAttributesClassName:
+                      type: string
+                    accessModes:
+                      type: array
+                      default:
+                        - ReadWriteOnce
+                      minItems: 1
+                      maxItems: 3
+                      items:
+                        type: string
+                        enum:
+                          - ReadWriteOnce
+                          - ReadWriteOncePod
+                          - ReadWriteMany
+                      x-kubernetes-list-type: atomic
+                    retention:
+                      type: object
+                      default: {}
+                      properties:
+                        whenDeleted:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                        whenScaled:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                    ephemeral:
+                      type: object
+                      properties:
+                        sizeLimit:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                electionTimeout:
+                  type: string
+                  default: 500ms
+                  pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                  maxLength: 32
+                heartbeatTimeout:
+                  type: string
+                  default: 1200ms
+                  pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                  maxLength: 32
+                profile:
+                  type: string
+                  default: Standard
+                  enum:
+                    - Standard
+                    - Fast
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Disabled
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                  required:
+                    - endpoint
+                spread:
+                  type: object
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      default: false
+                    after:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      default: true
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 30
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+              x-kubernetes-validations:
+                - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                  message: expected a time from 400ms to 10m
+                  reason: FieldValueForbidden
+                  fieldPath: .heartbeatTimeout
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('controllerType' in self.config)"
+                  message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerType
+                - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
+                  message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerDLegerGroup
+                - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
+                  message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerDLegerPeers
+                - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
+                  message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerDLegerSelfId
+                - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
+                  message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.jraftGroupId
+                - rule: "!has(self.config) || !('jraftServerId' in self.config)"
+                  message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.jraftServerId
+                - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
+                  message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.jraftInitConf
+                - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
+                  message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerStorePath
+                - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.configStorePath
+                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.rocketmqHome
+                - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
+                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableElectUncleanMaster
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
+                  message: a volume cannot become ephemeral, nor the other way round
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.ephemeral
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.storageClassName
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                gates:
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: string
+                    maxLength: 64
+                  x-kubernetes-list-type: atomic
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                updateRevision:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                volumeFloor:
+                  type: string
+                  pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                  maxLength: 32
+                operation:
+                  type: object
+                  properties:
+                    kind:
+                      type: string
+                      maxLength: 64
+                    step:
+                      type: string
+                      maxLength: 64
+                    pod:
+                      type: string
+                      maxLength: 253
+                    podUid:
+                      type: string
+                      maxLength: 64
+                    startedAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    attempt:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000
+                  required:
+                    - kind
+                    - step
+                    - startedAt
+                pendingRecreate:
+                  type: object
+                  properties:
+                    uid:
+                      type: string
+                      maxLength: 64
+                  required:
+                    - uid
+                leader:
+                  type: string
+                  maxLength: 253
+                term:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                members:
+                  type: array
+                  maxItems: 9
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - pod
+                  items:
+                    type: object
+                    properties:
+                      pod:
+                        type: string
+                        maxLength: 253
+                      peerId:
+                        type: string
+                        maxLength: 253
+                      voter:
+                        type: boolean
+                      matchIndexLagged:
+                        type: boolean
+                      ready:
+                        type: boolean
+                    required:
+                      - pod
+                      - ready
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
+              message: a volume can only grow, or go back to `status.volumeFloor`
+              reason: FieldValueForbidden
+              fieldPath: .spec.storage.size
+          description: The quorum that elects the master of each broker group. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: Ready
+          type: integer
+          jsonPath: .status.readyReplicas
+        - name: Leader
+          type: string
+          jsonPath: .status.leader
+        - name: Term
+          type: integer
+          jsonPath: .status.term
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: The quorum that elects the master of each broker group.
           required:
             - spec

@@ -10,7 +10,7 @@ metadata:
     alm-examples: |-
       [
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "RocketMQCluster",
           "metadata": {
             "name": "example"
@@ -28,7 +28,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "NameServer",
           "metadata": {
             "name": "example"
@@ -38,7 +38,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "Controller",
           "metadata": {
             "name": "example"
@@ -48,7 +48,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "BrokerSet",
           "metadata": {
             "name": "example"
@@ -63,7 +63,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "Proxy",
           "metadata": {
             "name": "example"
@@ -77,7 +77,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "Topic",
           "metadata": {
             "name": "example"
@@ -93,7 +93,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "ConsumerGroup",
           "metadata": {
             "name": "example"
@@ -105,7 +105,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "Tenant",
           "metadata": {
             "name": "example"
@@ -120,7 +120,7 @@ metadata:
           }
         },
         {
-          "apiVersion": "gantrymq.io/v1alpha1",
+          "apiVersion": "gantrymq.io/v1",
           "kind": "User",
           "metadata": {
             "name": "example"
@@ -170,6 +170,51 @@ spec:
       supported: true
   customresourcedefinitions:
     owned:
+      - name: rocketmqclusters.gantrymq.io
+        version: v1
+        kind: RocketMQCluster
+        displayName: RocketMQCluster
+        description: "A whole cluster: name servers, broker sets, and what belongs to them."
+      - name: nameservers.gantrymq.io
+        version: v1
+        kind: NameServer
+        displayName: NameServer
+        description: "Name servers: where clients learn which broker has which topic."
+      - name: controllers.gantrymq.io
+        version: v1
+        kind: Controller
+        displayName: Controller
+        description: The quorum that elects the master of each broker group.
+      - name: brokersets.gantrymq.io
+        version: v1
+        kind: BrokerSet
+        displayName: BrokerSet
+        description: Broker groups that are alike; a group is one broker name, the unit of scaling.
+      - name: proxies.gantrymq.io
+        version: v1
+        kind: Proxy
+        displayName: Proxy
+        description: "Proxies: where gRPC clients and clients outside of Kubernetes connect."
+      - name: topics.gantrymq.io
+        version: v1
+        kind: Topic
+        displayName: Topic
+        description: A topic of a cluster.
+      - name: consumergroups.gantrymq.io
+        version: v1
+        kind: ConsumerGroup
+        displayName: ConsumerGroup
+        description: A group of consumers of a cluster.
+      - name: users.gantrymq.io
+        version: v1
+        kind: User
+        displayName: User
+        description: A user of a cluster, with its password and its access rules.
+      - name: tenants.gantrymq.io
+        version: v1
+        kind: Tenant
+        displayName: Tenant
+        description: "A team on a shared cluster: its names, its namespaces and its limits."
       - name: rocketmqclusters.gantrymq.io
         version: v1alpha1
         kind: RocketMQCluster

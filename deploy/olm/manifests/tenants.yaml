@@ -55,6 +55,316 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                tenantName:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                prefixes:
+                  type: array
+                  default: []
+                  maxItems: 32
+                  items:
+                    type: string
+                    pattern: ^[a-zA-Z0-9][%|a-zA-Z0-9_-]*$
+                    maxLength: 127
+                  x-kubernetes-list-type: set
+                namespaces:
+                  type: array
+                  default: []
+                  maxItems: 100
+                  items:
+                    type: string
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    maxLength: 63
+                  x-kubernetes-list-type: set
+                limits:
+                  type: object
+                  properties:
+                    topics:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    queues:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    groups:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    liteTopics:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    users:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    connections:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    locks:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    timers:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    storedBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    sendMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                weight:
+                  type: integer
+                  default: 1
+                  minimum: 1
+                  maximum: 100
+                grants:
+                  type: array
+                  default: []
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - topic
+                  items:
+                    type: object
+                    properties:
+                      topic:
+                        type: string
+                        pattern: ^[%|a-zA-Z0-9_-]+$
+                        maxLength: 127
+                      actions:
+                        type: array
+                        minItems: 1
+                        maxItems: 3
+                        items:
+                          type: string
+                          enum:
+                            - Pub
+                            - Sub
+                            - Get
+                        x-kubernetes-list-type: set
+                    required:
+                      - topic
+                      - actions
+                keepExistingRules:
+                  type: boolean
+                  default: false
+                otherUsers:
+                  type: string
+                  default: Keep
+                  enum:
+                    - Keep
+                    - Disable
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.clusterRef.__namespace__)"
+                  message: a Tenant must be in the namespace of its cluster; leave `namespace` out
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                tenantName:
+                  type: string
+                  maxLength: 253
+                prefixes:
+                  type: array
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                granted:
+                  type: array
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                otherUsers:
+                  type: array
+                  maxItems: 500
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
+                use:
+                  type: object
+                  maxProperties: 64
+                  additionalProperties:
+                    type: integer
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "has(self.spec.tenantName) ? (has(oldSelf.spec.tenantName) ? self.spec.tenantName == oldSelf.spec.tenantName : self.spec.tenantName == self.metadata.name) : (!has(oldSelf.spec.tenantName) || oldSelf.spec.tenantName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.tenantName
+          description: "A team on a shared cluster: its names, its namespaces and its limits. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: Prefixes
+          type: string
+          jsonPath: .status.prefixes
+        - name: Topics
+          type: integer
+          jsonPath: .status.use.topics
+        - name: Users
+          type: integer
+          jsonPath: .status.use.users
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Namespaces
+          type: string
+          jsonPath: .spec.namespaces
+          priority: 1
+        - name: Other users
+          type: string
+          jsonPath: .status.otherUsers
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: "A team on a shared cluster: its names, its namespaces and its limits."
           required:
             - spec

@@ -55,6 +55,402 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                topicName:
+                  type: string
+                  pattern: ^[%|a-zA-Z0-9_-]+$
+                  maxLength: 127
+                messageType:
+                  type: string
+                  default: Normal
+                  enum:
+                    - Normal
+                    - FIFO
+                    - Delay
+                    - Transaction
+                    - Priority
+                    - Lite
+                compacted:
+                  type: boolean
+                retentionHours:
+                  type: integer
+                  minimum: 1
+                  maximum: 999999
+                liteExpirationMinutes:
+                  type: integer
+                  minimum: 1
+                  maximum: 43200
+                idempotent:
+                  type: boolean
+                  default: false
+                queues:
+                  type: object
+                  default: {}
+                  properties:
+                    read:
+                      type: integer
+                      default: 8
+                      minimum: 1
+                      maximum: 1024
+                    write:
+                      type: integer
+                      default: 8
+                      minimum: 1
+                      maximum: 1024
+                permission:
+                  type: string
+                  default: ReadWrite
+                  enum:
+                    - ReadWrite
+                    - ReadOnly
+                    - None
+                quota:
+                  type: object
+                  properties:
+                    sendMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                grants:
+                  type: array
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - tenant
+                  items:
+                    type: object
+                    properties:
+                      tenant:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 63
+                      actions:
+                        type: array
+                        minItems: 1
+                        maxItems: 3
+                        items:
+                          type: string
+                          enum:
+                            - Pub
+                            - Sub
+                            - Get
+                        x-kubernetes-list-type: set
+                    required:
+                      - tenant
+                      - actions
+                brokerSets:
+                  type: array
+                  default: []
+                  maxItems: 32
+                  items:
+                    type: string
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    maxLength: 63
+                  x-kubernetes-list-type: set
+                attributes:
+                  type: object
+                  default: {}
+                  maxProperties: 32
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: "!has(self.topicName) || !self.topicName.matches('^(rmq_sys_.*|%RETRY%.*|%DLQ%.*|TBW102|SCHEDULE_TOPIC_XXXX|BenchmarkTest|RMQ_SYS_TRANS_HALF_TOPIC|RMQ_SYS_TRACE_TOPIC|RMQ_SYS_TRANS_OP_HALF_TOPIC|TRANS_CHECK_MAX_TIME_TOPIC|SELF_TEST_TOPIC|OFFSET_MOVED_EVENT|CHECKPOINT_TOPIC)$')"
+                  message: brokers keep that topic for themselves; use another name
+                  reason: FieldValueForbidden
+                  fieldPath: .topicName
+                - rule: self.queues.write <= self.queues.read
+                  message: "what is written must be read: `write` is at most `read`"
+                  reason: FieldValueForbidden
+                  fieldPath: .queues
+                - rule: "!('message.type' in self.attributes)"
+                  message: message.type is said by `messageType`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!('message.idempotent' in self.attributes)"
+                  message: message.idempotent is said by `idempotent`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.compacted) || !('cleanup.policy' in self.attributes)"
+                  message: cleanup.policy is said by `compacted`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.retentionHours) || !('retention.hours' in self.attributes)"
+                  message: retention.hours is said by `retentionHours`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.liteExpirationMinutes) || !('lite.topic.expiration' in self.attributes)"
+                  message: lite.topic.expiration is said by `liteExpirationMinutes`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.compacted) || !self.compacted || (!has(self.retentionHours) && self.messageType != 'Lite')"
+                  message: "a compacted topic cannot have `retentionHours` or `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
+                - rule: "!has(self.liteExpirationMinutes) || self.messageType == 'Lite'"
+                  message: "it needs `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .liteExpirationMinutes
+                - rule: self.messageType == oldSelf.messageType
+                  message: it cannot change
+                  reason: FieldValueForbidden
+                  fieldPath: .messageType
+                - rule: "(!has(self.compacted) && !has(oldSelf.compacted)) || (has(self.compacted) ? self.compacted : 'cleanup.policy' in self.attributes && self.attributes['cleanup.policy'] == 'COMPACTION') == (has(oldSelf.compacted) ? oldSelf.compacted : 'cleanup.policy' in oldSelf.attributes && oldSelf.attributes['cleanup.policy'] == 'COMPACTION')"
+                  message: it cannot change; create another topic
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  format: date-time
+                  maxLength: 40
+                wasStandby:
+                  type: boolean
+                topicName:
+                  type: string
+                  maxLength: 253
+                leaving:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 127
+                      step:
+                        type: string
+                        enum:
+                          - Reading
+                          - Removing
+                      since:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      blockers:
+                        type: array
+                        maxItems: 5
+                        items:
+                          type: string
+                          maxLength: 512
+                        x-kubernetes-list-type: atomic
+                    required:
+                      - name
+                      - step
+                      - since
+                shrink:
+                  type: object
+                  properties:
+                    readQueues:
+                      type: integer
+                      minimum: 1
+                      maximum: 1024
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    blockers:
+                      type: array
+                      maxItems: 5
+                      items:
+                        type: string
+                        maxLength: 512
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - readQueues
+                    - since
+                brokerStatus:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 127
+                      readQueues:
+                        type: integer
+                        minimum: 0
+                        maximum: 65535
+                      writeQueues:
+                        type: integer
+                        minimum: 0
+                        maximum: 65535
+                    required:
+                      - name
+                      - readQueues
+                      - writeQueues
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: has(self.spec.topicName) || (!self.metadata.name.contains('.') && size(self.metadata.name) <= 127)
+              message: metadata.name cannot be the name of a topic, which has at most 127 letters and no dots; set topicName
+              reason: FieldValueForbidden
+              fieldPath: .spec.topicName
+            - rule: "has(self.spec.topicName) ? (has(oldSelf.spec.topicName) ? self.spec.topicName == oldSelf.spec.topicName : self.spec.topicName == self.metadata.name) : (!has(oldSelf.spec.topicName) || oldSelf.spec.topicName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.topicName
+          description: A topic of a cluster. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: Topic
+          type: string
+          jsonPath: .status.topicName
+        - name: Type
+          type: string
+          jsonPath: .spec.messageType
+        - name: Queues
+          type: integer
+          jsonPath: .spec.queues.write
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Permission
+          type: string
+          jsonPath: .spec.permission
+          priority: 1
+        - name: Deletion
+          type: string
+          jsonPath: .spec.deletionPolicy
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: A topic of a cluster.
           required:
             - spec

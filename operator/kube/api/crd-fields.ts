@@ -2,7 +2,7 @@
  * Finds fields that the operator uses and the installed CRDs lack: the API server drops them from
  * specs, and refuses applied objects that have them. Pure.
  */
-import { API_VERSION, type KindName, kinds } from '../../../manifest/mod.ts';
+import { type KindName, kinds, OLDEST_API_VERSION } from '../../../manifest/mod.ts';
 
 type Block = Readonly<Record<string, unknown>>;
 
@@ -11,7 +11,7 @@ export const OPENAPI_ROOT = '/openapi/v3';
 
 /** The path of the document with our kinds; it contains the hash of the document. */
 export function findDocumentPath(root: object): string | undefined {
-  const { [`apis/${API_VERSION}`]: entry } = blockIn(root, 'paths');
+  const { [`apis/${OLDEST_API_VERSION}`]: entry } = blockIn(root, 'paths');
   const { serverRelativeURL: path } = blockOf(entry);
   return typeof path === 'string' && path.startsWith(`${OPENAPI_ROOT}/`) ? path : undefined;
 }
@@ -38,7 +38,8 @@ function isOf(schema: Block, kind: string): boolean {
   if (!Array.isArray(names)) return false;
   return names.map(blockOf).some((name) => {
     return (
-      name['kind'] === kind && `${String(name['group'])}/${String(name['version'])}` === API_VERSION
+      name['kind'] === kind &&
+      `${String(name['group'])}/${String(name['version'])}` === OLDEST_API_VERSION
     );
   });
 }

@@ -2,7 +2,7 @@
  * Turns a response of the API server into an object or a `KubeError`. The response may come from a
  * proxy in between, so its shape is checked.
  */
-import { API_VERSION } from '../../../manifest/mod.ts';
+import { OLDEST_API_VERSION } from '../../../manifest/mod.ts';
 import { APPLY_CRDS, KubeError } from '../errors.ts';
 import { isKubeObject, type KubeObject } from '../objects/object.ts';
 import type { ApiRequest, ApiResponse } from './transport.ts';
@@ -84,7 +84,9 @@ export function errorOf(request: Asked, response: ApiResponse): KubeError {
 
 /** Whether the API server does not know one of our fields. */
 function isUndeclared({ path }: Asked, message: string): boolean {
-  return path.startsWith(`/apis/${API_VERSION}/`) && message.includes('not declared in schema');
+  return (
+    path.startsWith(`/apis/${OLDEST_API_VERSION}/`) && message.includes('not declared in schema')
+  );
 }
 
 /** An `ERROR` event of a watch has a `Status` with the code that a request would have got. */

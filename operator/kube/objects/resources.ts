@@ -2,7 +2,7 @@
  * The table of all resources that the operator uses. Requests, caches and the Roles of the chart
  * are derived from it, so the operator can do nothing that is not listed here.
  */
-import { API_VERSION, labels } from '../../../manifest/mod.ts';
+import { labels, OLDEST_API_VERSION } from '../../../manifest/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
 import type { Desired, Key, KubeObject } from './object.ts';
 
@@ -36,7 +36,7 @@ const MANAGED = { scope: 'Namespaced', watched: 'managed', subresources: [] } as
 /** A kind of our own: users write the spec, the operator writes the status. */
 function ours(kind: string, plural: string, verbs: readonly Verb[]): Resource {
   return {
-    apiVersion: API_VERSION,
+    apiVersion: OLDEST_API_VERSION,
     kind,
     plural,
     scope: 'Namespaced',

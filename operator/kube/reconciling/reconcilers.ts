@@ -3,7 +3,7 @@
  * caches are complete and this process leads. When it stops leading, `ended` rejects and the
  * process has to end; another one continues from the state in Kubernetes.
  */
-import { API_VERSION, type KindName, REPORTING_CONTROLLER } from '../../../manifest/mod.ts';
+import { type KindName, OLDEST_API_VERSION, REPORTING_CONTROLLER } from '../../../manifest/mod.ts';
 import type { Log, Runtime } from '../../../runtime/mod.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import type { OperatorMeter } from '../../metrics.ts';
@@ -176,7 +176,7 @@ export class Reconcilers {
 
   /** Records an event on objects of a kind whose CRD is too old; only the leader does. */
   #reportOldCrd(kind: KindName, message: string): boolean {
-    const resource = resourceOf({ apiVersion: API_VERSION, kind });
+    const resource = resourceOf({ apiVersion: OLDEST_API_VERSION, kind });
     const store = this.#watching.findStore(resource);
     const isLeading = this.#election?.isLeading ?? true;
     if (!isLeading || store?.hasSynced !== true) return false;

@@ -66,6 +66,1880 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                nameServers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+                controllers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+                clusterName:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                groupPrefix:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+                groups:
+                  type: integer
+                  default: 1
+                  minimum: 0
+                  maximum: 64
+                retire:
+                  type: array
+                  default: []
+                  maxItems: 128
+                  items:
+                    type: integer
+                    minimum: 0
+                    maximum: 127
+                  x-kubernetes-list-type: set
+                replicas:
+                  type: integer
+                  default: 1
+                  minimum: 1
+                  maximum: 9
+                election:
+                  type: string
+                  enum:
+                    - Controllers
+                    - DLedger
+                durability:
+                  type: string
+                  default: Quorum
+                  enum:
+                    - Async
+                    - Quorum
+                    - All
+                flush:
+                  type: string
+                  default: Async
+                  enum:
+                    - Async
+                    - Sync
+                uncleanElection:
+                  type: string
+                  default: Never
+                  enum:
+                    - Never
+                    - Manual
+                storage:
+                  type: object
+                  default: {}
+                  properties:
+                    size:
+                      type: string
+                      default: 20Gi
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    storageClassName:
+                      type: string
+                      maxLength: 253
+                    migrate:
+                      type: boolean
+                      default: false
+                    volumeAttributesClassName:
+                      type: string
+                    accessModes:
+                      type: array
+                      default:
+                        - ReadWriteOnce
+                      minItems: 1
+                      maxItems: 3
+                      items:
+                        type: string
+                        enum:
+                          - ReadWriteOnce
+                          - ReadWriteOncePod
+                          - ReadWriteMany
+                      x-kubernetes-list-type: atomic
+                    retention:
+                      type: object
+                      default: {}
+                      properties:
+                        whenDeleted:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                        whenScaled:
+                          type: string
+                          default: Retain
+                          enum:
+                            - Retain
+                            - Delete
+                    ephemeral:
+                      type: object
+                      properties:
+                        sizeLimit:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                retentionHours:
+                  type: integer
+                  default: 72
+                  minimum: 1
+                  maximum: 87600
+                diskWatermarks:
+                  type: object
+                  default: {}
+                  properties:
+                    cleanAt:
+                      type: integer
+                      default: 75
+                      minimum: 10
+                      maximum: 95
+                    forceCleanAt:
+                      type: integer
+                      default: 85
+                      minimum: 30
+                      maximum: 100
+                    rejectAt:
+                      type: integer
+                      default: 90
+                      minimum: 35
+                      maximum: 100
+                tiering:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    diskHours:
+                      type: integer
+                      minimum: 0
+                      maximum: 8760
+                    cacheSize:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    historyReplicas:
+                      type: integer
+                      minimum: 0
+                      maximum: 9
+                    discard:
+                      type: boolean
+                  required:
+                    - s3
+                encryption:
+                  type: object
+                  properties:
+                    secretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                backup:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    schedule:
+                      type: string
+                      pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                      maxLength: 253
+                    retentionDays:
+                      type: integer
+                      minimum: 1
+                      maximum: 3650
+                    prune:
+                      type: boolean
+                    suspend:
+                      type: boolean
+                    requestedAt:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                restore:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    cluster:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    id:
+                      type: string
+                      pattern: ^[-a-zA-Z0-9]+$
+                      maxLength: 40
+                    until:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                    groupPrefix:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - s3
+                    - cluster
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                    tracePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                  required:
+                    - endpoint
+                site:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    other:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        namespace:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        host:
+                          type: string
+                          pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                          maxLength: 200
+                        ports:
+                          type: array
+                          maxItems: 2049
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                maxLength: 63
+                              port:
+                                type: integer
+                                minimum: 1
+                                maximum: 65535
+                            required:
+                              - name
+                              - port
+                      required:
+                        - name
+                    bytesPerSecond:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    startAsStandby:
+                      type: boolean
+                      default: false
+                  required:
+                    - name
+                    - other
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                memory:
+                  type: object
+                  default: {}
+                  properties:
+                    heapPercent:
+                      type: integer
+                      default: 50
+                      minimum: 20
+                      maximum: 80
+                advertise:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Hostname
+                      enum:
+                        - Hostname
+                        - PodIP
+                    target:
+                      type: string
+                      enum:
+                        - AnyBroker
+                        - Master
+                readFrom:
+                  type: string
+                  enum:
+                    - SameZone
+                    - Master
+                external:
+                  type: object
+                  default: {}
+                  properties:
+                    type:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - LoadBalancer
+                        - NodePort
+                        - ClusterIP
+                    hostTemplate:
+                      type: string
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Disabled
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                spread:
+                  type: object
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                masters:
+                  type: object
+                  default: {}
+                  properties:
+                    balance:
+                      type: boolean
+                      default: true
+                    preferredZone:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                update:
+                  type: object
+                  default: {}
+                  properties:
+                    maxUnavailableGroups:
+                      type: integer
+                      default: 1
+                      minimum: 1
+                      maximum: 64
+                    supervised:
+                      type: boolean
+                      default: false
+                    handover:
+                      type: object
+                      default: {}
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: true
+                        timeout:
+                          type: string
+                          default: 30s
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        maxLagBytes:
+                          type: string
+                          default: 1Mi
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                    settle:
+                      type: string
+                      default: 30s
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    progressDeadline:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    onFailure:
+                      type: string
+                      default: Pause
+                      enum:
+                        - Pause
+                drain:
+                  type: object
+                  default: {}
+                  properties:
+                    policy:
+                      type: string
+                      default: Automatic
+                      enum:
+                        - Automatic
+                        - Manual
+                        - Forbid
+                    timeout:
+                      type: string
+                      default: "0"
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    settle:
+                      type: string
+                      default: 2m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    orderedTopics:
+                      type: string
+                      default: Block
+                      enum:
+                        - Block
+                        - Allow
+                    compactedTopics:
+                      type: string
+                      default: Block
+                      enum:
+                        - Block
+                        - Discard
+                    noSubscriberTopics:
+                      type: string
+                      default: Wait
+                      enum:
+                        - Wait
+                        - Ignore
+                recovery:
+                  type: object
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      default: false
+                    after:
+                      type: string
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      default: true
+                suspend:
+                  type: boolean
+                  default: false
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                networkPolicy:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 120
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+              required:
+                - nameServers
+              x-kubernetes-validations:
+                - rule: has(self.nameServers.ref) != has(self.nameServers.addresses)
+                  message: exactly one of `ref` and `addresses` says where the name servers are
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServers
+                - rule: "!has(self.controllers) || has(self.controllers.ref) != has(self.controllers.addresses)"
+                  message: exactly one of `ref` and `addresses` says where the controllers are
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: self.replicas == 1 || has(self.controllers) || (has(self.election) && self.election == 'DLedger')
+                  message: "several brokers in a group need controllers, which elect its master: name them in `controllers`, or say 1"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: self.retire.all(index, index < self.groups + size(self.retire))
+                  message: "names a group that does not exist: indexes go from 0 to groups + retire - 1"
+                  reason: FieldValueForbidden
+                  fieldPath: .retire
+                - rule: self.durability != 'All' || self.replicas >= 2
+                  message: "All needs a second copy: raise `replicas`, or say Async or Quorum"
+                  reason: FieldValueForbidden
+                  fieldPath: .durability
+                - rule: self.diskWatermarks.cleanAt < self.diskWatermarks.forceCleanAt && self.diskWatermarks.forceCleanAt < self.diskWatermarks.rejectAt
+                  message: "cleanAt, forceCleanAt, rejectAt: each must be above the one before"
+                  reason: FieldValueForbidden
+                  fieldPath: .diskWatermarks
+                - rule: "!has(self.site) || has(self.controllers)"
+                  message: groups with a second site need `controllers`
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
+                  message: "with `election: DLedger`, a group has 3 or 5 brokers"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.controllers)"
+                  message: "with `election: DLedger`, the brokers need no controllers: leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.durability) || self.durability == 'Quorum'"
+                  message: "with `election: DLedger`, a majority always holds a message: say Quorum"
+                  reason: FieldValueForbidden
+                  fieldPath: .durability
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.restore)"
+                  message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
+                - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
+                  message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerClusterName
+                - rule: "!has(self.config) || !('brokerName' in self.config)"
+                  message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerName
+                - rule: "!has(self.config) || !('brokerId' in self.config)"
+                  message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerId
+                - rule: "!has(self.config) || !('brokerRole' in self.config)"
+                  message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerRole
+                - rule: "!has(self.config) || !('brokerIP1' in self.config)"
+                  message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerIP1
+                - rule: "!has(self.config) || !('brokerIP2' in self.config)"
+                  message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerIP2
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('listenPort' in self.config)"
+                  message: "listenPort is rendered from the spec: it is always 10911; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.listenPort
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('haListenPort' in self.config)"
+                  message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.haListenPort
+                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                  message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.namesrvAddr
+                - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
+                  message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.fetchNamesrvAddrByAddressServer
+                - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
+                  message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathRootDir
+                - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
+                  message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathCommitLog
+                - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
+                  message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathConsumeQueue
+                - rule: "!has(self.config) || !('storePathIndex' in self.config)"
+                  message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storePathIndex
+                - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
+                  message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.storeCheckpoint
+                - rule: "!has(self.config) || !('abortFile' in self.config)"
+                  message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.abortFile
+                - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
+                  message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerConfigPath
+                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.rocketmqHome
+                - rule: "!has(self.config) || !('brokerPermission' in self.config)"
+                  message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.brokerPermission
+                - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
+                  message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableControllerMode
+                - rule: "!has(self.config) || !('controllerAddr' in self.config)"
+                  message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.controllerAddr
+                - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
+                  message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.fetchControllerAddrByDnsLookup
+                - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
+                  message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.haMasterAddress
+                - rule: "!has(self.config) || !('totalReplicas' in self.config)"
+                  message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.totalReplicas
+                - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
+                  message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.inSyncReplicas
+                - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
+                  message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.minInSyncReplicas
+                - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
+                  message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.allAckInSyncStateSet
+                - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
+                  message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.enableAutoInSyncReplicas
+                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteGroupRemoved
+                - rule: "!has(self.config) || !('siteName' in self.config)"
+                  message: "siteName is rendered from the spec: use `site`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.siteName
+                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
+                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.startAsStandby
+                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
+                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.restoreEndpoint
+                - rule: "!has(self.config) || !('flushDiskType' in self.config)"
+                  message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.flushDiskType
+                - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
+                  message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.fileReservedTime
+                - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
+                  message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.diskMaxUsedSpaceRatio
+                - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
+                  message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.diskSpaceCleanForciblyRatio
+                - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
+                  message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.diskSpaceWarningLevelRatio
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+                - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .backup.s3
+                - rule: "!has(self.restore) || (has(self.restore.s3.secretName) ? 1 : 0) + (has(self.restore.s3.webIdentity) ? 1 : 0) + (has(self.restore.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .restore.s3
+                - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .tiering.s3
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: "!has(oldSelf.controllers) || has(self.controllers) && has(self.controllers.ref) == has(oldSelf.controllers.ref) && (!has(self.controllers.ref) || self.controllers.ref.name == oldSelf.controllers.ref.name)"
+                  message: "it cannot change once it is set: other controllers do not know which brokers have every message"
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: (has(self.election) && self.election == 'DLedger') == (has(oldSelf.election) && oldSelf.election == 'DLedger')
+                  message: "it cannot change: add a set with the other value, and drain this one"
+                  reason: FieldValueForbidden
+                  fieldPath: .election
+                - rule: "!(has(oldSelf.election) && oldSelf.election == 'DLedger') || self.replicas == oldSelf.replicas"
+                  message: "it cannot change with `election: DLedger`: add a set with the other number, and drain this one"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
+                  message: a volume cannot become ephemeral, nor the other way round
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.ephemeral
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+                  reason: FieldValueForbidden
+                  fieldPath: .storage.storageClassName
+                - rule: has(oldSelf.restore) || !has(self.restore)
+                  message: "it cannot be added to brokers that exist: restore into a new cluster"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                gates:
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: string
+                    maxLength: 64
+                  x-kubernetes-list-type: atomic
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                groups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyGroups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                masters:
+                  type: string
+                  maxLength: 8192
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                updateRevision:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                volumeFloor:
+                  type: string
+                  pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                  maxLength: 32
+                backup:
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      maxLength: 40
+                    lastAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    restorableFrom:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                tiering:
+                  type: object
+                  properties:
+                    files:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    borrowedFiles:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    storedBytes:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    waitingBytes:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    oldestWaitingAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    requests:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    cacheHits:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    cacheMisses:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                  required:
+                    - files
+                    - borrowedFiles
+                    - storedBytes
+                    - waitingBytes
+                    - requests
+                    - cacheHits
+                    - cacheMisses
+                followed:
+                  type: object
+                  properties:
+                    indexes:
+                      type: array
+                      maxItems: 128
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 127
+                      x-kubernetes-list-type: atomic
+                    insteadOf:
+                      type: string
+                      maxLength: 512
+                    isCurrent:
+                      type: boolean
+                  required:
+                    - insteadOf
+                    - isCurrent
+                groupStatus:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - index
+                  items:
+                    type: object
+                    properties:
+                      index:
+                        type: integer
+                        minimum: 0
+                        maximum: 1024
+                      name:
+                        type: string
+                        maxLength: 63
+                      phase:
+                        type: string
+                        enum:
+                          - Pending
+                          - Creating
+                          - Ready
+                          - Updating
+                          - Scaling
+                          - Draining
+                          - Degraded
+                          - Suspended
+                          - Failed
+                          - Deleting
+                      master:
+                        type: object
+                        properties:
+                          pod:
+                            type: string
+                            maxLength: 253
+                          brokerId:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                        required:
+                          - pod
+                      noMasterSince:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      handOverSince:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      balancedAt:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      brokers:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      masterEpoch:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      syncStateSetEpoch:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      inSync:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      revision:
+                        type: string
+                        maxLength: 253
+                      volumes:
+                        type: array
+                        maxItems: 9
+                        items:
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
+                      pendingRecreate:
+                        type: object
+                        properties:
+                          uid:
+                            type: string
+                            maxLength: 64
+                        required:
+                          - uid
+                      operation:
+                        type: object
+                        properties:
+                          kind:
+                            type: string
+                            enum:
+                              - Roll
+                              - Repair
+                              - ScaleOut
+                              - ScaleIn
+                              - ExpandVolumes
+                              - Suspend
+                          step:
+                            type: string
+                            maxLength: 64
+                          pod:
+                            type: string
+                            maxLength: 253
+                          podUid:
+                            type: string
+                            maxLength: 64
+                          startedAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          attempt:
+                            type: integer
+                            minimum: 1
+                            maximum: 1000000
+                        required:
+                          - kind
+                          - step
+                          - startedAt
+                      losses:
+                        type: object
+                        properties:
+                          podUid:
+                            type: string
+                            maxLength: 64
+                          attempts:
+                            type: integer
+                            minimum: 0
+                            maximum: 1000000
+                          since:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          evictions:
+                            type: array
+                            maxItems: 5
+                            items:
+                              type: string
+                              format: date-time
+                              maxLength: 40
+                            x-kubernetes-list-type: atomic
+                          message:
+                            type: string
+                            maxLength: 1024
+                        required:
+                          - podUid
+                          - attempts
+                          - since
+                      drain:
+                        type: object
+                        properties:
+                          step:
+                            type: string
+                            maxLength: 64
+                          since:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          startedAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          checkedAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          expiresAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          blockers:
+                            type: array
+                            default: []
+                            maxItems: 5
+                            items:
+                              type: string
+                              maxLength: 512
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - step
+                          - since
+                      backup:
+                        type: object
+                        properties:
+                          lastAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          restorableFrom:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          lastBytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                        required:
+                          - lastAt
+                          - restorableFrom
+                          - lastBytes
+                      restore:
+                        type: string
+                        enum:
+                          - Restoring
+                          - Restored
+                          - Skipped
+                      tiering:
+                        type: object
+                        properties:
+                          state:
+                            type: string
+                            enum:
+                              - "On"
+                              - "Off"
+                          isFailing:
+                            type: boolean
+                          folder:
+                            type: string
+                            maxLength: 1024
+                          files:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          borrowedFiles:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          storedBytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          waitingBytes:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          oldestWaitingAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          requests:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          cacheHits:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          cacheMisses:
+                            type: integer
+                            minimum: 0
+                            maximum: 9007199254740991
+                          readAt:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                        required:
+                          - state
+                          - isFailing
+                          - files
+                          - borrowedFiles
+                          - storedBytes
+                          - waitingBytes
+                          - requests
+                          - cacheHits
+                          - cacheMisses
+                          - readAt
+                      siteRole:
+                        type: string
+                        enum:
+                          - Primary
+                          - Standby
+                          - Waiting
+                      mayKeepLostMessages:
+                        type: array
+                        maxItems: 9
+                        items:
+                          type: string
+                          maxLength: 63
+                        x-kubernetes-list-type: atomic
+                      members:
+                        type: array
+                        default: []
+                        maxItems: 9
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - pod
+                        items:
+                          type: object
+                          properties:
+                            pod:
+                              type: string
+                              maxLength: 253
+                            uid:
+                              type: string
+                              maxLength: 64
+                            brokerId:
+                              type: integer
+                              minimum: -1
+                              maximum: 9007199254740991
+                            role:
+                              type: string
+                              enum:
+                                - Master
+                                - Slave
+                                - Fenced
+                                - Unknown
+                            inSync:
+                              type: boolean
+                            ready:
+                              type: boolean
+                            revision:
+                              type: string
+                              maxLength: 253
+                            volume:
+                              type: string
+                              maxLength: 253
+                            node:
+                              type: string
+                              maxLength: 253
+                            zone:
+                              type: string
+                              maxLength: 253
+                          required:
+                            - pod
+                            - ready
+                    required:
+                      - index
+                      - name
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "(has(self.spec.groupPrefix) ? size(self.spec.groupPrefix) : size(self.metadata.name)) + 1 + (self.spec.groups + size(self.spec.retire) > 100 ? 3 : (self.spec.groups + size(self.spec.retire) > 10 ? 2 : 1)) <= 42"
+              message: prefix, dash and index have at most 42 letters, to fit the names of pods; set a shorter one
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupPrefix
+            - rule: "has(self.spec.clusterName) ? (has(oldSelf.spec.clusterName) ? self.spec.clusterName == oldSelf.spec.clusterName : self.spec.clusterName == self.metadata.name) : (!has(oldSelf.spec.clusterName) || oldSelf.spec.clusterName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.clusterName
+            - rule: "has(self.spec.groupPrefix) ? (has(oldSelf.spec.groupPrefix) ? self.spec.groupPrefix == oldSelf.spec.groupPrefix : self.spec.groupPrefix == self.metadata.name) : (!has(oldSelf.spec.groupPrefix) || oldSelf.spec.groupPrefix == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.groupPrefix
+            - rule: quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || (has(self.status) && has(self.status.volumeFloor) && quantity(self.spec.storage.size).compareTo(quantity(self.status.volumeFloor)) >= 0)
+              message: a volume can only grow, or go back to `status.volumeFloor`
+              reason: FieldValueForbidden
+              fieldPath: .spec.storage.size
+          description: Broker groups that are alike; a group is one broker name, the unit of scaling. The fields are those of gantrymq.io/v1, which describes them.
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Groups
+          type: integer
+          jsonPath: .spec.groups
+        - name: Serving
+          type: integer
+          jsonPath: .status.readyGroups
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: In-Sync
+          type: string
+          jsonPath: .status.conditions[?(@.type=="ReplicationHealthy")].status
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Masters
+          type: string
+          jsonPath: .status.masters
+          priority: 1
+        - name: Storage
+          type: string
+          jsonPath: .spec.storage.size
+          priority: 1
+        - name: Durability
+          type: string
+          jsonPath: .spec.durability
+          priority: 1
+      subresources:
+        status: {}
+        scale:
+          specReplicasPath: .spec.groups
+          statusReplicasPath: .status.groups
+          labelSelectorPath: .status.selector
+      schema:
+        openAPIV3Schema:
+          type: object
           description: Broker groups that are alike; a group is one broker name, the unit of scaling.
           required:
             - spec

@@ -54,6 +54,827 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  default: IfNotPresent
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                replicas:
+                  type: integer
+                  default: 2
+                  minimum: 0
+                  maximum: 1000
+                listeners:
+                  type: object
+                  default: {}
+                  properties:
+                    grpc:
+                      type: object
+                      default: {}
+                      properties:
+                        port:
+                          type: integer
+                          default: 8081
+                          minimum: 1
+                          maximum: 65535
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                        service:
+                          type: object
+                          default: {}
+                          properties:
+                            type:
+                              type: string
+                              default: ClusterIP
+                              enum:
+                                - ClusterIP
+                                - NodePort
+                                - LoadBalancer
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                        advertised:
+                          type: string
+                          pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                          maxLength: 1024
+                        route:
+                          type: object
+                          properties:
+                            gateway:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                                namespace:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  maxLength: 63
+                                sectionName:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                              required:
+                                - name
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                            kind:
+                              type: string
+                              enum:
+                                - TLSRoute
+                                - TCPRoute
+                                - GRPCRoute
+                            host:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - gateway
+                            - kind
+                    remoting:
+                      type: object
+                      default: {}
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: true
+                        port:
+                          type: integer
+                          default: 8080
+                          minimum: 1
+                          maximum: 65535
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                        service:
+                          type: object
+                          default: {}
+                          properties:
+                            type:
+                              type: string
+                              default: ClusterIP
+                              enum:
+                                - ClusterIP
+                                - NodePort
+                                - LoadBalancer
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                        advertised:
+                          type: string
+                          pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                          maxLength: 1024
+                        route:
+                          type: object
+                          properties:
+                            gateway:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                                namespace:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  maxLength: 63
+                                sectionName:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                              required:
+                                - name
+                            annotations:
+                              type: object
+                              default: {}
+                              maxProperties: 256
+                              additionalProperties:
+                                type: string
+                                maxLength: 4096
+                          required:
+                            - gateway
+                config:
+                  type: object
+                  default: {}
+                  maxProperties: 100
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  x-kubernetes-validations:
+                    - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                      message: each key must be the name of an option
+                tls:
+                  type: object
+                  default: {}
+                  properties:
+                    mode:
+                      type: string
+                      default: Permissive
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: Operator
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              default: Issuer
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                    clientAuth:
+                      type: string
+                      default: None
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                brokerTls:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      default: Enforcing
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    secretName:
+                      type: string
+                    serverName:
+                      type: string
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                    - serverName
+                auth:
+                  type: object
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      default: false
+                    logOnly:
+                      type: boolean
+                      default: false
+                    adminSecretName:
+                      type: string
+                    issuersSecretName:
+                      type: string
+                    serverSecretName:
+                      type: string
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                    tracePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                    clientMetrics:
+                      type: boolean
+                  required:
+                    - endpoint
+                probes:
+                  type: object
+                  default: {}
+                  properties:
+                    startup:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 1
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 600
+                          minimum: 1
+                          maximum: 3600
+                    readiness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 5
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                    liveness:
+                      type: object
+                      default: {}
+                      properties:
+                        initialDelaySeconds:
+                          type: integer
+                          default: 0
+                          minimum: 0
+                          maximum: 3600
+                        periodSeconds:
+                          type: integer
+                          default: 10
+                          minimum: 1
+                          maximum: 3600
+                        timeoutSeconds:
+                          type: integer
+                          default: 2
+                          minimum: 1
+                          maximum: 3600
+                        failureThreshold:
+                          type: integer
+                          default: 6
+                          minimum: 1
+                          maximum: 3600
+                pod:
+                  type: object
+                  default: {}
+                  properties:
+                    labels:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    annotations:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    resources:
+                      type: object
+                      default: {}
+                      x-kubernetes-preserve-unknown-fields: true
+                    env:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    nodeSelector:
+                      type: object
+                      default: {}
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    priorityClassName:
+                      type: string
+                    serviceAccountName:
+                      type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      default: 60
+                      minimum: 1
+                      maximum: 3600
+                    runtimeClassName:
+                      type: string
+                    schedulerName:
+                      type: string
+                    affinity:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    tolerations:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    topologySpreadConstraints:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumes:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    volumeMounts:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    sidecars:
+                      type: array
+                      default: []
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    securityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    containerSecurityContext:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                overrides:
+                  type: object
+                  default: {}
+                  properties:
+                    pod:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                        spec:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            containers:
+                              type: array
+                              maxItems: 256
+                              items:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                              x-kubernetes-list-type: atomic
+                clusterRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                nameServers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+                controllers:
+                  type: object
+                  properties:
+                    ref:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
+              x-kubernetes-validations:
+                - rule: has(self.clusterRef) != has(self.nameServers)
+                  message: exactly one of `clusterRef` and `nameServers` says where the brokers are
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+                - rule: "!has(self.nameServers) || has(self.nameServers.ref) != has(self.nameServers.addresses)"
+                  message: exactly one of `ref` and `addresses` says where the name servers are
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServers
+                - rule: "!has(self.listeners.grpc.nodePort) || self.listeners.grpc.service.type != 'ClusterIP'"
+                  message: a node port needs `service.type` NodePort or LoadBalancer
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.nodePort
+                - rule: "!has(self.listeners.remoting.nodePort) || self.listeners.remoting.service.type != 'ClusterIP'"
+                  message: a node port needs `service.type` NodePort or LoadBalancer
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting.nodePort
+                - rule: has(self.listeners.remoting.advertised) || self.listeners.remoting.service.type == 'ClusterIP'
+                  message: "remoting clients outside of Kubernetes need `advertised`: the host:port at which they reach the Service"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting
+                - rule: "!has(self.listeners.remoting.route) || self.listeners.remoting.enabled && has(self.listeners.remoting.advertised)"
+                  message: "a route needs an enabled listener with `advertised`: the host:port of the Gateway"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting.route
+                - rule: "!has(self.listeners.grpc.route) || has(self.listeners.grpc.route.host) != (self.listeners.grpc.route.kind == 'TCPRoute')"
+                  message: a TLSRoute or GRPCRoute needs a `host`, and a TCPRoute cannot have one
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.route.host
+                - rule: "!has(self.listeners.grpc.route) || self.listeners.grpc.route.kind != 'GRPCRoute' || self.tls.mode != 'Enforcing'"
+                  message: "with `tls.mode: Enforcing` the proxy refuses the connections of a GRPCRoute: choose another kind, or the mode Permissive"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.route.kind
+                - rule: "!has(self.listeners.grpc.route) || self.listeners.grpc.route.kind != 'TLSRoute' || self.tls.mode != 'Disabled'"
+                  message: "with `tls.mode: Disabled` the proxy refuses the connections of a TLSRoute: choose another kind, or the mode Permissive"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.route.kind
+                - rule: (self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: self.tls.clientAuth == 'None' || has(self.tls.issuer.secretName)
+                  message: certificates of clients are checked against the `ca.crt` of a Secret; set `issuer.secretName`
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.clientAuth
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.namesrvAddr
+                - rule: "!has(self.config) || !('proxyMode' in self.config)"
+                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.proxyMode
+                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
+                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.grpcServerPort
+                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
+                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingListenPort
+                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
+                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingAccessAddr
+                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
+                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingAccessPort
+                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
+                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsTestModeEnable
+                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
+                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsCertPath
+                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
+                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsKeyPath
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.spec.containers
+                - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .overrides.pod.metadata.labels
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                selector:
+                  type: string
+                  maxLength: 1024
+                replicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                updatedReplicas:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                version:
+                  type: string
+                  maxLength: 253
+                targetVersion:
+                  type: string
+                  maxLength: 253
+                renderedBy:
+                  type: object
+                  properties:
+                    operator:
+                      type: string
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      maxLength: 64
+                    since:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
+                endpoints:
+                  type: array
+                  maxItems: 4
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 64
+                      internal:
+                        type: string
+                        maxLength: 1024
+                      external:
+                        type: string
+                        maxLength: 1024
+                    required:
+                      - name
+              default:
+                observedGeneration: -1
+          description: "Proxies: where gRPC clients and clients outside of Kubernetes connect. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Replicas
+          type: integer
+          jsonPath: .spec.replicas
+        - name: Ready
+          type: integer
+          jsonPath: .status.readyReplicas
+        - name: Endpoint
+          type: string
+          jsonPath: .status.endpoints[0].internal
+        - name: External
+          type: string
+          jsonPath: .status.endpoints[0].external
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+      subresources:
+        status: {}
+        scale:
+          specReplicasPath: .spec.replicas
+          statusReplicasPath: .status.replicas
+          labelSelectorPath: .status.selector
+      schema:
+        openAPIV3Schema:
+          type: object
           description: "Proxies: where gRPC clients and clients outside of Kubernetes connect."
           required:
             - spec

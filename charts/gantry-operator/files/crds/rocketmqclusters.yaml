@@ -62,6 +62,3825 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 40
+            spec:
+              type: object
+              properties:
+                version:
+                  type: string
+                  pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                image:
+                  type: string
+                  minLength: 1
+                imagePullPolicy:
+                  type: string
+                  enum:
+                    - Always
+                    - IfNotPresent
+                    - Never
+                imagePullSecrets:
+                  type: array
+                  items:
+                    type: string
+                    minLength: 1
+                  x-kubernetes-list-type: atomic
+                dashboard:
+                  type: object
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    readOnly:
+                      type: boolean
+                      default: false
+                    service:
+                      type: object
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          default: ClusterIP
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                    ingress:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        path:
+                          type: string
+                          default: /
+                          pattern: ^/([-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*/?)*$
+                          maxLength: 253
+                        className:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        tlsSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                      required:
+                        - host
+                    route:
+                      type: object
+                      properties:
+                        gateway:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                            namespace:
+                              type: string
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              maxLength: 63
+                            sectionName:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                          required:
+                            - name
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        host:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        path:
+                          type: string
+                          default: /
+                          pattern: ^/([-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*/?)*$
+                          maxLength: 253
+                      required:
+                        - gateway
+                        - host
+                    publicUrl:
+                      type: string
+                      pattern: ^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?(/[-a-zA-Z0-9_./~]*)?$
+                      maxLength: 1024
+                    trustedProxies:
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}(/(3[0-2]|[12][0-9]|[1-9]))?|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,7}(/[1-9][0-9]{0,2})?)$
+                        maxLength: 64
+                      x-kubernetes-list-type: atomic
+                    accountsSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    oidc:
+                      type: object
+                      properties:
+                        issuer:
+                          type: string
+                          pattern: ^https://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?(/[-a-zA-Z0-9_./~]*)?$
+                          maxLength: 1024
+                        clientId:
+                          type: string
+                          minLength: 1
+                          maxLength: 1024
+                        clientSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        scopes:
+                          type: array
+                          minItems: 1
+                          maxItems: 32
+                          items:
+                            type: string
+                            pattern: ^[!-~]+$
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                        rolesClaim:
+                          type: string
+                          minLength: 1
+                          maxLength: 1024
+                      required:
+                        - issuer
+                        - clientId
+                    traceUrl:
+                      type: string
+                      pattern: ^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?/[!-~]*[{]traceId[}][!-~]*$
+                      maxLength: 2048
+                    config:
+                      type: object
+                      default: {}
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    probes:
+                      type: object
+                      default: {}
+                      properties:
+                        startup:
+                          type: object
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              default: 1
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              default: 600
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              default: 5
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              default: 10
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              default: 6
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      default: {}
+                      properties:
+                        labels:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          default: {}
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          default: 30
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      default: {}
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                tls:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Disabled
+                        - Permissive
+                        - Enforcing
+                    issuer:
+                      type: object
+                      properties:
+                        type:
+                          type: string
+                          enum:
+                            - Operator
+                            - Secret
+                            - CertManager
+                        secretName:
+                          type: string
+                        issuerRef:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                            kind:
+                              type: string
+                              pattern: ^[A-Za-z][A-Za-z0-9]*$
+                              maxLength: 63
+                            group:
+                              type: string
+                              pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                              maxLength: 253
+                    clientAuth:
+                      type: string
+                      enum:
+                        - None
+                        - Optional
+                        - Required
+                    clientCaSecretName:
+                      type: string
+                    dnsNames:
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    overlap:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                auth:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                    logOnly:
+                      type: boolean
+                    adminSecretName:
+                      type: string
+                    serviceAccounts:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        audience:
+                          type: string
+                          pattern: ^[A-Za-z0-9]\S*$
+                          maxLength: 255
+                    issuers:
+                      type: array
+                      maxItems: 15
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          url:
+                            type: string
+                            pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[^?#\s]*)?$
+                            maxLength: 255
+                          audience:
+                            type: string
+                            pattern: ^[A-Za-z0-9]\S*$
+                            maxLength: 255
+                          caSecretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    overlap:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                external:
+                  type: object
+                  properties:
+                    type:
+                      type: string
+                      enum:
+                        - NodePort
+                        - LoadBalancer
+                    host:
+                      type: string
+                      pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                      maxLength: 200
+                    ports:
+                      type: array
+                      maxItems: 2049
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          port:
+                            type: integer
+                            minimum: 1
+                            maximum: 65535
+                        required:
+                          - name
+                          - port
+                    annotations:
+                      type: object
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    sourceRanges:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: string
+                        pattern: ^[0-9a-fA-F.:]+/[0-9]{1,3}$
+                        maxLength: 50
+                      x-kubernetes-list-type: atomic
+                    trafficPolicy:
+                      type: string
+                      enum:
+                        - Cluster
+                        - Local
+                    allowUnauthenticated:
+                      type: boolean
+                  required:
+                    - type
+                tiering:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    diskHours:
+                      type: integer
+                      minimum: 0
+                      maximum: 8760
+                    cacheSize:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    historyReplicas:
+                      type: integer
+                      minimum: 0
+                      maximum: 9
+                    discard:
+                      type: boolean
+                  required:
+                    - s3
+                encryption:
+                  type: object
+                  properties:
+                    secretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                backup:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    schedule:
+                      type: string
+                      pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                      maxLength: 253
+                    retentionDays:
+                      type: integer
+                      minimum: 1
+                      maximum: 3650
+                    prune:
+                      type: boolean
+                    suspend:
+                      type: boolean
+                    requestedAt:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                restore:
+                  type: object
+                  properties:
+                    s3:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          pattern: ^[a-z0-9][-_.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        webIdentity:
+                          type: object
+                          properties:
+                            roleArn:
+                              type: string
+                              pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                              maxLength: 2048
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - roleArn
+                            - endpoint
+                        podIdentity:
+                          type: object
+                          properties:
+                            endpoint:
+                              type: string
+                              pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                              maxLength: 253
+                            audience:
+                              type: string
+                              pattern: ^[-_.:/a-zA-Z0-9]+$
+                              maxLength: 253
+                          required:
+                            - endpoint
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                    cluster:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    id:
+                      type: string
+                      pattern: ^[-a-zA-Z0-9]+$
+                      maxLength: 40
+                    until:
+                      type: string
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                    - cluster
+                site:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    other:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        namespace:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                        host:
+                          type: string
+                          pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                          maxLength: 200
+                        ports:
+                          type: array
+                          maxItems: 2049
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                maxLength: 63
+                              port:
+                                type: integer
+                                minimum: 1
+                                maximum: 65535
+                            required:
+                              - name
+                              - port
+                      required:
+                        - name
+                    bytesPerSecond:
+                      type: string
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    primary:
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    generation:
+                      type: integer
+                      minimum: 0
+                      maximum: 1000000
+                    secretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - name
+                    - other
+                    - primary
+                    - secretName
+                monitoring:
+                  type: object
+                  default: {}
+                  properties:
+                    podMonitor:
+                      type: string
+                      default: Auto
+                      enum:
+                        - Auto
+                        - Enabled
+                        - Disabled
+                    prometheusRule:
+                      type: string
+                      default: Auto
+                      enum:
+                        - Auto
+                        - Enabled
+                        - Disabled
+                    dashboards:
+                      type: boolean
+                      default: false
+                telemetry:
+                  type: object
+                  properties:
+                    endpoint:
+                      type: string
+                      pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                      maxLength: 300
+                    headersSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    caSecretName:
+                      type: string
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    metrics:
+                      type: boolean
+                    tracePercent:
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                    clientMetrics:
+                      type: boolean
+                  required:
+                    - endpoint
+                networkPolicy:
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                    clients:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    dashboard:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    monitoring:
+                      type: array
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                allowedNamespaces:
+                  type: array
+                  default: []
+                  items:
+                    type: string
+                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    maxLength: 63
+                  x-kubernetes-list-type: atomic
+                deletionPolicy:
+                  type: string
+                  default: Retain
+                  enum:
+                    - Retain
+                    - Delete
+                nameServer:
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('listenPort' in self.config)"
+                      message: "listenPort is rendered from the spec: it is always 9876; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.listenPort
+                    - rule: "!has(self.config) || !('externalListenPort' in self.config)"
+                      message: "externalListenPort is rendered from the spec: use `external`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.externalListenPort
+                    - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
+                      message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.externalBrokerAddresses
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
+                      message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.kvConfigPath
+                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.configStorePath
+                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.rocketmqHome
+                    - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
+                      message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.enableControllerInNamesrv
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      minimum: 1
+                      maximum: 9
+                    storage:
+                      type: object
+                      properties:
+                        size:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          maxLength: 253
+                        migrate:
+                          type: boolean
+                        volumeAttributesClassName:
+                          type: string
+                        accessModes:
+                          type: array
+                          minItems: 1
+                          maxItems: 3
+                          items:
+                            type: string
+                            enum:
+                              - ReadWriteOnce
+                              - ReadWriteOncePod
+                              - ReadWriteMany
+                          x-kubernetes-list-type: atomic
+                        retention:
+                          type: object
+                          properties:
+                            whenDeleted:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                            whenScaled:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                        ephemeral:
+                          type: object
+                          properties:
+                            sizeLimit:
+                              type: string
+                              pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              maxLength: 32
+                    service:
+                      type: object
+                      properties:
+                        type:
+                          type: string
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                    external:
+                      type: object
+                      properties:
+                        brokers:
+                          type: array
+                          maxItems: 2049
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                pattern: ^[^=;,\s]+$
+                                maxLength: 127
+                              address:
+                                type: string
+                                pattern: ^([^:=;,\s]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                                maxLength: 300
+                          x-kubernetes-list-type: atomic
+                    config:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                            issuerRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                  maxLength: 63
+                                group:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        clientAuth:
+                          type: string
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                        clientCaSecretName:
+                          type: string
+                        serverName:
+                          type: string
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        logOnly:
+                          type: boolean
+                        adminSecretName:
+                          type: string
+                        issuersSecretName:
+                          type: string
+                        serverSecretName:
+                          type: string
+                    spread:
+                      type: object
+                      properties:
+                        zone:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                        after:
+                          type: string
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                    probes:
+                      type: object
+                      properties:
+                        startup:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                controller:
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                      message: expected a time from 400ms to 10m
+                      reason: FieldValueForbidden
+                      fieldPath: .heartbeatTimeout
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('controllerType' in self.config)"
+                      message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerType
+                    - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
+                      message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerDLegerGroup
+                    - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
+                      message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerDLegerPeers
+                    - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
+                      message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerDLegerSelfId
+                    - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
+                      message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.jraftGroupId
+                    - rule: "!has(self.config) || !('jraftServerId' in self.config)"
+                      message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.jraftServerId
+                    - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
+                      message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.jraftInitConf
+                    - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
+                      message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.controllerStorePath
+                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
+                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.configStorePath
+                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.rocketmqHome
+                    - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
+                      message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.enableElectUncleanMaster
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      enum:
+                        - 1
+                        - 3
+                        - 5
+                    storage:
+                      type: object
+                      properties:
+                        size:
+                          type: string
+                          pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          maxLength: 253
+                        migrate:
+                          type: boolean
+                        volumeAttributesClassName:
+                          type: string
+                        accessModes:
+                          type: array
+                          minItems: 1
+                          maxItems: 3
+                          items:
+                            type: string
+                            enum:
+                              - ReadWriteOnce
+                              - ReadWriteOncePod
+                              - ReadWriteMany
+                          x-kubernetes-list-type: atomic
+                        retention:
+                          type: object
+                          properties:
+                            whenDeleted:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                            whenScaled:
+                              type: string
+                              enum:
+                                - Retain
+                                - Delete
+                        ephemeral:
+                          type: object
+                          properties:
+                            sizeLimit:
+                              type: string
+                              pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                              maxLength: 32
+                    electionTimeout:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    heartbeatTimeout:
+                      type: string
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    profile:
+                      type: string
+                      enum:
+                        - Standard
+                        - Fast
+                    config:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                            issuerRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                  maxLength: 63
+                                group:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        clientAuth:
+                          type: string
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                        clientCaSecretName:
+                          type: string
+                        serverName:
+                          type: string
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        logOnly:
+                          type: boolean
+                        adminSecretName:
+                          type: string
+                        issuersSecretName:
+                          type: string
+                        serverSecretName:
+                          type: string
+                    telemetry:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                          maxLength: 300
+                        headersSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        metrics:
+                          type: boolean
+                    spread:
+                      type: object
+                      properties:
+                        zone:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                        after:
+                          type: string
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                    probes:
+                      type: object
+                      properties:
+                        startup:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                proxy:
+                  type: object
+                  x-kubernetes-validations:
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                      message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.namesrvAddr
+                    - rule: "!has(self.config) || !('proxyMode' in self.config)"
+                      message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.proxyMode
+                    - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
+                      message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.grpcServerPort
+                    - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
+                      message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingListenPort
+                    - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
+                      message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingAccessAddr
+                    - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
+                      message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingAccessPort
+                    - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
+                      message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsTestModeEnable
+                    - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
+                      message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsCertPath
+                    - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
+                      message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsKeyPath
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      minimum: 0
+                      maximum: 1000
+                    listeners:
+                      type: object
+                      properties:
+                        grpc:
+                          type: object
+                          properties:
+                            port:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            nodePort:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            service:
+                              type: object
+                              properties:
+                                type:
+                                  type: string
+                                  enum:
+                                    - ClusterIP
+                                    - NodePort
+                                    - LoadBalancer
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                            advertised:
+                              type: string
+                              pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                              maxLength: 1024
+                            route:
+                              type: object
+                              properties:
+                                gateway:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                    namespace:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      maxLength: 63
+                                    sectionName:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                                kind:
+                                  type: string
+                                  enum:
+                                    - TLSRoute
+                                    - TCPRoute
+                                    - GRPCRoute
+                                host:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        remoting:
+                          type: object
+                          properties:
+                            enabled:
+                              type: boolean
+                            port:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            nodePort:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                            service:
+                              type: object
+                              properties:
+                                type:
+                                  type: string
+                                  enum:
+                                    - ClusterIP
+                                    - NodePort
+                                    - LoadBalancer
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                            advertised:
+                              type: string
+                              pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                              maxLength: 1024
+                            route:
+                              type: object
+                              properties:
+                                gateway:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                    namespace:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                      maxLength: 63
+                                    sectionName:
+                                      type: string
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      maxLength: 253
+                                annotations:
+                                  type: object
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                    config:
+                      type: object
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          properties:
+                            type:
+                              type: string
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                            issuerRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                  maxLength: 63
+                                group:
+                                  type: string
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  maxLength: 253
+                        clientAuth:
+                          type: string
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                        clientCaSecretName:
+                          type: string
+                    brokerTls:
+                      type: object
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Permissive
+                            - Enforcing
+                        secretName:
+                          type: string
+                        serverName:
+                          type: string
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      properties:
+                        enabled:
+                          type: boolean
+                        logOnly:
+                          type: boolean
+                        adminSecretName:
+                          type: string
+                        issuersSecretName:
+                          type: string
+                        serverSecretName:
+                          type: string
+                    telemetry:
+                      type: object
+                      properties:
+                        endpoint:
+                          type: string
+                          pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                          maxLength: 300
+                        headersSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        metrics:
+                          type: boolean
+                        tracePercent:
+                          type: integer
+                          minimum: 0
+                          maximum: 100
+                        clientMetrics:
+                          type: boolean
+                    probes:
+                      type: object
+                      properties:
+                        startup:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                        serviceAccountName:
+                          type: string
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                        schedulerName:
+                          type: string
+                        affinity:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      properties:
+                        pod:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                    autoscaled:
+                      type: boolean
+                brokerSets:
+                  type: array
+                  minItems: 1
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    x-kubernetes-validations:
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
+                        message: "with `election: DLedger`, a group has 3 or 5 brokers"
+                        reason: FieldValueForbidden
+                        fieldPath: .replicas
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.durability) || self.durability == 'Quorum'"
+                        message: "with `election: DLedger`, a majority always holds a message: say Quorum"
+                        reason: FieldValueForbidden
+                        fieldPath: .durability
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.restore)"
+                        message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
+                        reason: FieldValueForbidden
+                        fieldPath: .restore
+                      - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
+                        message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerClusterName
+                      - rule: "!has(self.config) || !('brokerName' in self.config)"
+                        message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerName
+                      - rule: "!has(self.config) || !('brokerId' in self.config)"
+                        message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerId
+                      - rule: "!has(self.config) || !('brokerRole' in self.config)"
+                        message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerRole
+                      - rule: "!has(self.config) || !('brokerIP1' in self.config)"
+                        message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerIP1
+                      - rule: "!has(self.config) || !('brokerIP2' in self.config)"
+                        message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerIP2
+                      - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                        message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.bindAddress
+                      - rule: "!has(self.config) || !('listenPort' in self.config)"
+                        message: "listenPort is rendered from the spec: it is always 10911; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.listenPort
+                      - rule: "!has(self.config) || !('managementPort' in self.config)"
+                        message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.managementPort
+                      - rule: "!has(self.config) || !('haListenPort' in self.config)"
+                        message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.haListenPort
+                      - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                        message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.namesrvAddr
+                      - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
+                        message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.fetchNamesrvAddrByAddressServer
+                      - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
+                        message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathRootDir
+                      - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
+                        message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathCommitLog
+                      - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
+                        message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathConsumeQueue
+                      - rule: "!has(self.config) || !('storePathIndex' in self.config)"
+                        message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storePathIndex
+                      - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
+                        message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.storeCheckpoint
+                      - rule: "!has(self.config) || !('abortFile' in self.config)"
+                        message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.abortFile
+                      - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
+                        message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerConfigPath
+                      - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
+                        message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.rocketmqHome
+                      - rule: "!has(self.config) || !('brokerPermission' in self.config)"
+                        message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.brokerPermission
+                      - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
+                        message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.enableControllerMode
+                      - rule: "!has(self.config) || !('controllerAddr' in self.config)"
+                        message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.controllerAddr
+                      - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
+                        message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.fetchControllerAddrByDnsLookup
+                      - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
+                        message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.haMasterAddress
+                      - rule: "!has(self.config) || !('totalReplicas' in self.config)"
+                        message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.totalReplicas
+                      - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
+                        message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.inSyncReplicas
+                      - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
+                        message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.minInSyncReplicas
+                      - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
+                        message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.allAckInSyncStateSet
+                      - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
+                        message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.enableAutoInSyncReplicas
+                      - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
+                        message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteGroupRemoved
+                      - rule: "!has(self.config) || !('siteName' in self.config)"
+                        message: "siteName is rendered from the spec: use `site`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.siteName
+                      - rule: "!has(self.config) || !('startAsStandby' in self.config)"
+                        message: "startAsStandby is rendered from the spec: use `site`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.startAsStandby
+                      - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
+                        message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.restoreEndpoint
+                      - rule: "!has(self.config) || !('flushDiskType' in self.config)"
+                        message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.flushDiskType
+                      - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
+                        message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.fileReservedTime
+                      - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
+                        message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.diskMaxUsedSpaceRatio
+                      - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
+                        message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.diskSpaceCleanForciblyRatio
+                      - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
+                        message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.diskSpaceWarningLevelRatio
+                      - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                        message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                        reason: FieldValueForbidden
+                        fieldPath: .overrides.pod.spec.containers
+                      - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                        message: labels select the pods of a component; add more of them under `pod.labels`
+                        reason: FieldValueForbidden
+                        fieldPath: .overrides.pod.metadata.labels
+                      - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .backup.s3
+                      - rule: "!has(self.restore) || (has(self.restore.s3.secretName) ? 1 : 0) + (has(self.restore.s3.webIdentity) ? 1 : 0) + (has(self.restore.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .restore.s3
+                      - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                        message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                        reason: FieldValueForbidden
+                        fieldPath: .tiering.s3
+                    properties:
+                      name:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 30
+                      version:
+                        type: string
+                        pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                      image:
+                        type: string
+                        minLength: 1
+                      imagePullPolicy:
+                        type: string
+                        enum:
+                          - Always
+                          - IfNotPresent
+                          - Never
+                      imagePullSecrets:
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                        x-kubernetes-list-type: atomic
+                      groupPrefix:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 40
+                      groups:
+                        type: integer
+                        minimum: 0
+                        maximum: 64
+                      retire:
+                        type: array
+                        maxItems: 128
+                        items:
+                          type: integer
+                          minimum: 0
+                          maximum: 127
+                        x-kubernetes-list-type: set
+                      replicas:
+                        type: integer
+                        minimum: 1
+                        maximum: 9
+                      election:
+                        type: string
+                        enum:
+                          - Controllers
+                          - DLedger
+                      durability:
+                        type: string
+                        enum:
+                          - Async
+                          - Quorum
+                          - All
+                      flush:
+                        type: string
+                        enum:
+                          - Async
+                          - Sync
+                      uncleanElection:
+                        type: string
+                        enum:
+                          - Never
+                          - Manual
+                      storage:
+                        type: object
+                        properties:
+                          size:
+                            type: string
+                            pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                            maxLength: 32
+                          storageClassName:
+                            type: string
+                            maxLength: 253
+                          migrate:
+                            type: boolean
+                          volumeAttributesClassName:
+                            type: string
+                          accessModes:
+                            type: array
+                            minItems: 1
+                            maxItems: 3
+                            items:
+                              type: string
+                              enum:
+                                - ReadWriteOnce
+                                - ReadWriteOncePod
+                                - ReadWriteMany
+                            x-kubernetes-list-type: atomic
+                          retention:
+                            type: object
+                            properties:
+                              whenDeleted:
+                                type: string
+                                enum:
+                                  - Retain
+                                  - Delete
+                              whenScaled:
+                                type: string
+                                enum:
+                                  - Retain
+                                  - Delete
+                          ephemeral:
+                            type: object
+                            properties:
+                              sizeLimit:
+                                type: string
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                maxLength: 32
+                      retentionHours:
+                        type: integer
+                        minimum: 1
+                        maximum: 87600
+                      diskWatermarks:
+                        type: object
+                        properties:
+                          cleanAt:
+                            type: integer
+                            minimum: 10
+                            maximum: 95
+                          forceCleanAt:
+                            type: integer
+                            minimum: 30
+                            maximum: 100
+                          rejectAt:
+                            type: integer
+                            minimum: 35
+                            maximum: 100
+                      tiering:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              endpoint:
+                                type: string
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          diskHours:
+                            type: integer
+                            minimum: 0
+                            maximum: 8760
+                          cacheSize:
+                            type: string
+                            pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                            maxLength: 32
+                          historyReplicas:
+                            type: integer
+                            minimum: 0
+                            maximum: 9
+                          discard:
+                            type: boolean
+                      encryption:
+                        type: object
+                        properties:
+                          secretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      backup:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              endpoint:
+                                type: string
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          schedule:
+                            type: string
+                            pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                            maxLength: 253
+                          retentionDays:
+                            type: integer
+                            minimum: 1
+                            maximum: 3650
+                          prune:
+                            type: boolean
+                          suspend:
+                            type: boolean
+                          requestedAt:
+                            type: string
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                            maxLength: 40
+                      restore:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              endpoint:
+                                type: string
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                pattern: ^[a-z0-9][-_.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              webIdentity:
+                                type: object
+                                properties:
+                                  roleArn:
+                                    type: string
+                                    pattern: ^arn:[-_+=,.@:/a-zA-Z0-9]+$
+                                    maxLength: 2048
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              podIdentity:
+                                type: object
+                                properties:
+                                  endpoint:
+                                    type: string
+                                    pattern: ^https?://[^/@?# ]+(/[-_./a-zA-Z0-9]*)?$
+                                    maxLength: 253
+                                  audience:
+                                    type: string
+                                    pattern: ^[-_.:/a-zA-Z0-9]+$
+                                    maxLength: 253
+                              caSecretName:
+                                type: string
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          cluster:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          id:
+                            type: string
+                            pattern: ^[-a-zA-Z0-9]+$
+                            maxLength: 40
+                          until:
+                            type: string
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                            maxLength: 40
+                          groupPrefix:
+                            type: string
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                      telemetry:
+                        type: object
+                        properties:
+                          endpoint:
+                            type: string
+                            pattern: ^https?://([-a-zA-Z0-9_.]+|\[[0-9a-fA-F:]+\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$
+                            maxLength: 300
+                          headersSecretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                          caSecretName:
+                            type: string
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                          metrics:
+                            type: boolean
+                          tracePercent:
+                            type: integer
+                            minimum: 0
+                            maximum: 100
+                      config:
+                        type: object
+                        maxProperties: 100
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
+                        x-kubernetes-validations:
+                          - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                            message: each key must be the name of an option
+                      memory:
+                        type: object
+                        properties:
+                          heapPercent:
+                            type: integer
+                            minimum: 20
+                            maximum: 80
+                      advertise:
+                        type: object
+                        properties:
+                          mode:
+                            type: string
+                            enum:
+                              - Hostname
+                              - PodIP
+                          target:
+                            type: string
+                            enum:
+                              - AnyBroker
+                              - Master
+                      readFrom:
+                        type: string
+                        enum:
+                          - SameZone
+                          - Master
+                      external:
+                        type: object
+                        properties:
+                          type:
+                            type: string
+                            enum:
+                              - None
+                              - LoadBalancer
+                              - NodePort
+                              - ClusterIP
+                          hostTemplate:
+                            type: string
+                          annotations:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                      tls:
+                        type: object
+                        properties:
+                          mode:
+                            type: string
+                            enum:
+                              - Disabled
+                              - Permissive
+                              - Enforcing
+                          issuer:
+                            type: object
+                            properties:
+                              type:
+                                type: string
+                                enum:
+                                  - Operator
+                                  - Secret
+                                  - CertManager
+                              secretName:
+                                type: string
+                              issuerRef:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    minLength: 1
+                                  kind:
+                                    type: string
+                                    pattern: ^[A-Za-z][A-Za-z0-9]*$
+                                    maxLength: 63
+                                  group:
+                                    type: string
+                                    pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                    maxLength: 253
+                          clientAuth:
+                            type: string
+                            enum:
+                              - None
+                              - Optional
+                              - Required
+                          clientCaSecretName:
+                            type: string
+                          serverName:
+                            type: string
+                            pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
+                      auth:
+                        type: object
+                        properties:
+                          enabled:
+                            type: boolean
+                          logOnly:
+                            type: boolean
+                          adminSecretName:
+                            type: string
+                          issuersSecretName:
+                            type: string
+                          serverSecretName:
+                            type: string
+                      spread:
+                        type: object
+                        properties:
+                          zone:
+                            type: string
+                            enum:
+                              - Preferred
+                              - Required
+                              - Exclusive
+                              - Disabled
+                          host:
+                            type: string
+                            enum:
+                              - Preferred
+                              - Required
+                              - Exclusive
+                              - Disabled
+                      masters:
+                        type: object
+                        properties:
+                          balance:
+                            type: boolean
+                          preferredZone:
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                      update:
+                        type: object
+                        properties:
+                          maxUnavailableGroups:
+                            type: integer
+                            minimum: 1
+                            maximum: 64
+                          supervised:
+                            type: boolean
+                          handover:
+                            type: object
+                            properties:
+                              enabled:
+                                type: boolean
+                              timeout:
+                                type: string
+                                pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                                maxLength: 32
+                              maxLagBytes:
+                                type: string
+                                pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                                maxLength: 32
+                          settle:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          progressDeadline:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          onFailure:
+                            type: string
+                            enum:
+                              - Pause
+                      drain:
+                        type: object
+                        properties:
+                          policy:
+                            type: string
+                            enum:
+                              - Automatic
+                              - Manual
+                              - Forbid
+                          timeout:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          settle:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          orderedTopics:
+                            type: string
+                            enum:
+                              - Block
+                              - Allow
+                          compactedTopics:
+                            type: string
+                            enum:
+                              - Block
+                              - Discard
+                          noSubscriberTopics:
+                            type: string
+                            enum:
+                              - Wait
+                              - Ignore
+                      recovery:
+                        type: object
+                        properties:
+                          replaceLostVolumes:
+                            type: boolean
+                          after:
+                            type: string
+                            pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                            maxLength: 32
+                          forceDeletePodsOfDeletedNodes:
+                            type: boolean
+                      suspend:
+                        type: boolean
+                      probes:
+                        type: object
+                        properties:
+                          startup:
+                            type: object
+                            properties:
+                              initialDelaySeconds:
+                                type: integer
+                                minimum: 0
+                                maximum: 3600
+                              periodSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              timeoutSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              failureThreshold:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                          readiness:
+                            type: object
+                            properties:
+                              initialDelaySeconds:
+                                type: integer
+                                minimum: 0
+                                maximum: 3600
+                              periodSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              timeoutSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              failureThreshold:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                          liveness:
+                            type: object
+                            properties:
+                              initialDelaySeconds:
+                                type: integer
+                                minimum: 0
+                                maximum: 3600
+                              periodSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              timeoutSeconds:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                              failureThreshold:
+                                type: integer
+                                minimum: 1
+                                maximum: 3600
+                      networkPolicy:
+                        type: object
+                        properties:
+                          enabled:
+                            type: boolean
+                      pod:
+                        type: object
+                        properties:
+                          labels:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          annotations:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          resources:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          env:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          nodeSelector:
+                            type: object
+                            maxProperties: 256
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          priorityClassName:
+                            type: string
+                          serviceAccountName:
+                            type: string
+                          terminationGracePeriodSeconds:
+                            type: integer
+                            minimum: 1
+                            maximum: 3600
+                          runtimeClassName:
+                            type: string
+                          schedulerName:
+                            type: string
+                          affinity:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          tolerations:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          topologySpreadConstraints:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          volumes:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          volumeMounts:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          sidecars:
+                            type: array
+                            maxItems: 256
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          securityContext:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          containerSecurityContext:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                      overrides:
+                        type: object
+                        properties:
+                          pod:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            properties:
+                              metadata:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  labels:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                              spec:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                                properties:
+                                  containers:
+                                    type: array
+                                    maxItems: 256
+                                    items:
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    x-kubernetes-list-type: atomic
+                    required:
+                      - name
+              required:
+                - brokerSets
+              x-kubernetes-validations:
+                - rule: self.brokerSets.all(set, self.brokerSets.exists_one(other, other.name == set.name))
+                  message: two sets have the same name; each needs its own
+                  reason: FieldValueForbidden
+                  fieldPath: .brokerSets
+                - rule: "!has(self.backup) || (has(self.backup.s3.secretName) ? 1 : 0) + (has(self.backup.s3.webIdentity) ? 1 : 0) + (has(self.backup.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .backup.s3
+                - rule: "!has(self.restore) || (has(self.restore.s3.secretName) ? 1 : 0) + (has(self.restore.s3.webIdentity) ? 1 : 0) + (has(self.restore.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .restore.s3
+                - rule: "!has(self.tiering) || (has(self.tiering.s3.secretName) ? 1 : 0) + (has(self.tiering.s3.webIdentity) ? 1 : 0) + (has(self.tiering.s3.podIdentity) ? 1 : 0) == 1"
+                  message: expected exactly one of `secretName`, `webIdentity` and `podIdentity`
+                  reason: FieldValueForbidden
+                  fieldPath: .tiering.s3
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)"
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'CertManager') == has(self.tls.issuer.issuerRef)"
+                  message: "expected both `type: CertManager` and `issuerRef`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || has(self.tls.issuer.issuerRef.name)"
+                  message: expected the `name` of the issuer
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer.issuerRef
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || !has(self.tls.issuer.issuerRef.kind) || has(self.tls.issuer.issuerRef.group) || self.tls.issuer.issuerRef.kind in ['Issuer', 'ClusterIssuer']"
+                  message: expected Issuer or ClusterIssuer, or also the `group` of an external issuer
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer.issuerRef.kind
+                - rule: "!has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Disabled' || (!has(self.nameServer) || !has(self.nameServer.tls)) && (!has(self.controller) || !has(self.controller.tls)) && self.brokerSets.all(set, !has(set.tls))"
+                  message: "servers call each other, so they share one `tls`: remove it from `nameServer`, `controller` and `brokerSets`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: "!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || (!has(self.nameServer) || !has(self.nameServer.auth)) && (!has(self.controller) || !has(self.controller.auth)) && self.brokerSets.all(set, !has(set.auth)) && (!has(self.proxy) || !has(self.proxy.auth))"
+                  message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
+                - rule: "!has(self.auth) || !has(self.auth.issuers) || self.auth.issuers.all(one, has(one.name) && has(one.url) && has(one.audience) && one.name != 'kubernetes' && self.auth.issuers.exists_one(other, has(other.name) && other.name == one.name))"
+                  message: each needs `url`, `audience` and a `name` of its own, other than kubernetes
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.issuers
+                - rule: "!has(self.external) || (has(self.external.allowUnauthenticated) && self.external.allowUnauthenticated) || has(self.auth) && (has(self.auth.enabled) && self.auth.enabled) && !(has(self.auth.logOnly) && self.auth.logOnly)"
+                  message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, remove `external`, or set `external.allowUnauthenticated`"
+                  reason: FieldValueForbidden
+                  fieldPath: .external
+                - rule: "!has(self.external) || self.external.type != 'NodePort' || has(self.external.host)"
+                  message: "NodePort needs `host`: a name or an address at which clients reach the nodes"
+                  reason: FieldValueForbidden
+                  fieldPath: .external.type
+                - rule: "!has(self.external) || self.external.type != 'NodePort' || !has(self.external.sourceRanges)"
+                  message: "only a LoadBalancer has source ranges: protect node ports with a firewall"
+                  reason: FieldValueForbidden
+                  fieldPath: .external.sourceRanges
+                - rule: "!has(self.external) || !has(self.nameServer) || !has(self.nameServer.external)"
+                  message: "`external` of the cluster sets it: remove one of them"
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServer.external
+                - rule: "!has(self.site) || self.site.name != self.site.other.name && self.site.primary in [self.site.name, self.site.other.name]"
+                  message: "`name` and `other.name` must differ, and `primary` must be one of them"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.site.other.host) || has(self.site.other.__namespace__) && !has(self.site.other.ports)"
+                  message: expected `other.host`, or for a site in this Kubernetes `other.namespace` without `ports`
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || self.brokerSets.all(set, !(has(set.election) && set.election == 'DLedger') && (has(self.controller) || has(set.replicas) && set.replicas > 1))"
+                  message: "every group needs controllers: add `controller: {}`, and use no `election: DLedger`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.tls) && has(self.tls.mode) && self.tls.mode == 'Enforcing'"
+                  message: "all messages and passwords go to the other site: set `tls.mode: Enforcing`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.auth) && has(self.auth.enabled) && self.auth.enabled && !(has(self.auth.logOnly) && self.auth.logOnly)"
+                  message: "only the other site may copy the log: set `auth.enabled` without `logOnly`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.site) || has(self.auth) && has(self.auth.adminSecretName)"
+                  message: "the sites share their administrator: set `auth.adminSecretName` to a Secret that is the same at both"
+                  reason: FieldValueForbidden
+                  fieldPath: .site
+                - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.ingress) || has(self.dashboard.route) || has(self.dashboard.publicUrl)"
+                  message: "the provider sends browsers back to the dashboard: set `route`, `ingress` or `publicUrl`"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.oidc
+                - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.accountsSecretName)"
+                  message: "`oidc` needs a Secret whose `accounts.yaml` gives people their roles"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.accountsSecretName
+                - rule: "!has(self.dashboard) || !['bindAddress', 'listenPort', 'managementPort', 'namesrvAddr', 'managedPath', 'userPath', 'useTLS', 'readOnly', 'publicUrl', 'trustedProxies', 'adminPasswordPath', 'accountsPath', 'oidcIssuer', 'oidcClientId', 'oidcClientSecretPath', 'oidcScopes', 'oidcRolesClaim'].exists(key, key in self.dashboard.config)"
+                  message: "these options are rendered from the spec, so leave them out: bindAddress, listenPort, managementPort, namesrvAddr, managedPath, userPath, useTLS, readOnly, publicUrl, trustedProxies, adminPasswordPath, accountsPath, oidcIssuer, oidcClientId, oidcClientSecretPath, oidcScopes, oidcRolesClaim"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.config
+                - rule: "!has(self.dashboard) || !has(self.dashboard.overrides) || !has(self.dashboard.overrides.pod) || !has(self.dashboard.overrides.pod.spec) || !has(self.dashboard.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.overrides.pod.spec.containers
+                - rule: "!has(self.dashboard) || !has(self.dashboard.overrides) || !has(self.dashboard.overrides.pod) || !has(self.dashboard.overrides.pod.metadata) || !has(self.dashboard.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.overrides.pod.metadata.labels
+                - rule: has(oldSelf.restore) || !has(self.restore)
+                  message: "it cannot be added to brokers that exist: restore into a new cluster"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
+                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
+                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+                  reason: FieldValueForbidden
+                  fieldPath: .site.primary
+                - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
+                  message: "it cannot change: this may be the manifest of the other site"
+                  reason: FieldValueForbidden
+                  fieldPath: .site.name
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                components:
+                  type: array
+                  maxItems: 128
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - kind
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        type: string
+                        enum:
+                          - NameServer
+                          - Controller
+                          - BrokerSet
+                          - Proxy
+                      name:
+                        type: string
+                        maxLength: 63
+                      ready:
+                        type: boolean
+                      reason:
+                        type: string
+                        maxLength: 64
+                      message:
+                        type: string
+                        maxLength: 1024
+                      volumeFloor:
+                        type: string
+                        pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                        maxLength: 32
+                    required:
+                      - kind
+                      - name
+                      - ready
+                groups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                readyGroups:
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                version:
+                  type: string
+                  maxLength: 253
+                upgrade:
+                  type: object
+                  properties:
+                    from:
+                      type: string
+                      maxLength: 253
+                    to:
+                      type: string
+                      maxLength: 253
+                    step:
+                      type: string
+                      maxLength: 128
+                  required:
+                    - to
+                    - step
+                tls:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    caBundle:
+                      type: string
+                      maxLength: 253
+                    expiresAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    rotation:
+                      type: object
+                      properties:
+                        step:
+                          type: string
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
+                auth:
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - LogOnly
+                        - Enforcing
+                    adminSecretName:
+                      type: string
+                      maxLength: 253
+                    rotation:
+                      type: object
+                      properties:
+                        step:
+                          type: string
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
+                dashboard:
+                  type: object
+                  properties:
+                    ready:
+                      type: boolean
+                    message:
+                      type: string
+                      maxLength: 1024
+                    url:
+                      type: string
+                      maxLength: 1024
+                    serviceName:
+                      type: string
+                      maxLength: 253
+                    adminSecretName:
+                      type: string
+                      maxLength: 253
+                  required:
+                    - ready
+                backup:
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      maxLength: 40
+                    lastAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    restorableFrom:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                site:
+                  type: object
+                  properties:
+                    role:
+                      type: string
+                      enum:
+                        - Primary
+                        - Standby
+                        - Waiting
+                        - Mixed
+                    generation:
+                      type: integer
+                      minimum: 0
+                    message:
+                      type: string
+                      maxLength: 4096
+                    checkedAt:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    completeUntil:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    behindBytes:
+                      type: integer
+                      minimum: 0
+                    missed:
+                      type: string
+                      maxLength: 4096
+                    lostMessages:
+                      type: integer
+                      minimum: 0
+                    twoPrimaries:
+                      type: string
+                      maxLength: 4096
+                    mixedSince:
+                      type: string
+                      format: date-time
+                      maxLength: 40
+                    obstacles:
+                      type: string
+                      maxLength: 4096
+                    promotion:
+                      type: object
+                      properties:
+                        loses:
+                          type: string
+                          maxLength: 4096
+                        approve:
+                          type: string
+                          maxLength: 64
+                      required:
+                        - loses
+                        - approve
+                    groups:
+                      type: array
+                      maxItems: 4096
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                          role:
+                            type: string
+                            enum:
+                              - Primary
+                              - Standby
+                              - Waiting
+                          generation:
+                            type: integer
+                            minimum: 0
+                        required:
+                          - name
+                    newGroups:
+                      type: array
+                      maxItems: 4096
+                      items:
+                        type: string
+                        maxLength: 63
+                      x-kubernetes-list-type: atomic
+                  required:
+                    - role
+                    - generation
+                    - checkedAt
+                endpoints:
+                  type: array
+                  maxItems: 16
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 64
+                      address:
+                        type: string
+                        maxLength: 1024
+                    required:
+                      - name
+                      - address
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.size
+            - rule: (has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.ephemeral)) == (has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.ephemeral)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.ephemeral
+            - rule: "((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.storageClassName)) ? self.spec.nameServer.storage.storageClassName : ' ') == ((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.storageClassName)) ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: it cannot change without moving the data
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.storageClassName
+            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.size
+            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.ephemeral
+            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.storageClassName
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(((has(old.storage) && has(old.storage.size)) ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.storage) && has(set.storage.ephemeral)) == (has(old.storage) && has(old.storage.ephemeral))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (((has(set.storage) && has(set.storage.storageClassName)) ? set.storage.storageClassName : ' ') == ((has(old.storage) && has(old.storage.storageClassName)) ? old.storage.storageClassName : ' '))) || ((has(set.storage) && has(set.storage.migrate)) ? set.storage.migrate : false) && (has(set.storage) && has(set.storage.storageClassName))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "in a set, `storage.storageClassName` was changed, but it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.groupPrefix)) ? ((has(old.groupPrefix)) ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!(has(old.groupPrefix)) || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: in a set, `groupPrefix` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.election) && set.election == 'DLedger') == (has(old.election) && old.election == 'DLedger')))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: in a set, `election` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || ((has(set.replicas)) ? set.replicas : 1) == ((has(old.replicas)) ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "in a set, `replicas` was changed, but it cannot change with `election: DLedger`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+          description: "A whole cluster: name servers, broker sets, and what belongs to them. The fields are those of gantrymq.io/v1, which describes them."
+    - name: v1
+      served: true
+      storage: false
+      additionalPrinterColumns:
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Groups
+          type: integer
+          jsonPath: .status.groups
+        - name: Serving
+          type: integer
+          jsonPath: .status.readyGroups
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+        - name: Upgrade
+          type: string
+          jsonPath: .status.conditions[?(@.type=="UpgradePending")].reason
+        - name: Site
+          type: string
+          jsonPath: .status.site.role
+          priority: 1
+        - name: Last-Backup
+          type: date
+          jsonPath: .status.backup.lastAt
+          priority: 1
+        - name: Name-Server
+          type: string
+          jsonPath: .status.endpoints[?(@.name=="nameserver-service")].address
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
           description: "A whole cluster: name servers, broker sets, and what belongs to them."
           required:
             - spec

@@ -2,10 +2,6 @@
  * A broker: receives, stores and delivers messages. This file and `composition/` are the composition
  * root. There, `components.ts` creates the parts, `requests.ts` gives them their requests, and
  * `services.ts` says in which order they start and stop.
- *
- * One turn of the event loop: handle all input and append the messages; write the log once; send
- * the answers to messages that are safe; then, while producers prepare their next messages, update
- * queues and index and wake consumers.
  */
 
 import { ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
@@ -17,8 +13,6 @@ import {
   bufferBytesMaxOf,
   connectionsMaxOf,
   dispatcher,
-  type EndingTurn,
-  type FastHandler,
   plainOf,
   RemotingServer,
   secured,
@@ -32,6 +26,7 @@ import { restoreAtStart } from './backup/restoring.ts';
 import { addActingMaster, preferElections } from './composition/acting-master.ts';
 import { type BrokerParts, openParts } from './composition/components.ts';
 import { dropTopic } from './composition/deletions.ts';
+import { fastHandlersOf } from './composition/fast-requests.ts';
 import { type BrokerHandlers, handlersOf, takeOverSettings } from './composition/requests.ts';
 import { servicesOf } from './composition/services.ts';
 import type { BrokerConfig } from './config.ts';
@@ -39,22 +34,15 @@ import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
 import { type RedirectParts, withRedirects } from './failover/redirects.ts';
 import { startServices } from './lifecycle/lifecycle.ts';
 import type { BrokerRole } from './lifecycle/role.ts';
-import { whileJournalRoom } from './limits/journaled-requests.ts';
 import { withAccounts } from './limits/shares.ts';
-import { fastLiteAck, fastLitePop } from './lite/fast-requests.ts';
-import { timeLiteRequests, timeOthers } from './monitoring/request-times.ts';
-import { fastPull } from './pulling/fast-pull.ts';
-import { type PullName, pullNames } from './pulling/pull-request.ts';
+import { timeOthers } from './monitoring/request-times.ts';
 import { Registration } from './registration/registration.ts';
 import type { OpenPort } from './replication/elections.ts';
 import type { Replication } from './replication/replication.ts';
-import { fastBatch } from './sending/fast-batch.ts';
-import { fastSend } from './sending/fast-send.ts';
 import type { Site } from './site/site.ts';
 import { Surroundings } from './site/surroundings.ts';
 import { withStoredNames } from './storing/stored-names.ts';
 import type { OpenTierThreads } from './tier/tiering.ts';
-import { fastEnd } from './transactions/fast-end.ts';
 import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';
 
@@ -135,7 +123,7 @@ export async function startBroker(
     },
   });
   const { role, replication, site } = parts.group;
-  watchStore(parts, () => schedule());
+  refuseWhenDeposed(parts);
   const registration: Registration = createRegistration(parts);
   const served = addActingMaster(parts, registration, handlersOf(parts, registration, configFile));
   const reads = auditOf(parts);
@@ -296,26 +284,9 @@ async function listen(
   handlers: BrokerHandlers,
   guard: ReturnType<typeof guardOf>,
 ): Promise<RemotingServer> {
-  const { runtime, config, store, metrics, noteRefusal, clients, sending, pulling } = parts;
-  const { clock } = runtime;
-  const { role } = parts.group;
-  const { transactions, pop } = parts.delivery;
+  const { runtime, config, metrics, noteRefusal, clients } = parts;
+  const { intake, sendPath } = parts.storing;
   const { bindAddress: host, listenPort: port } = config;
-  const { owners } = sending.producers;
-  const { lostOffsets } = pulling;
-  const lite = { lite: parts.light.lite, onDone: timeLiteRequests(metrics) };
-  const pullOf = (name: PullName) => whileJournalRoom(parts.tables, fastPull(pulling, name));
-  const fast = new Map<number, FastHandler>([
-    [brokerRequests.POP_LITE_MESSAGE.code, whileJournalRoom(parts.tables, fastLitePop(lite))],
-    [brokerRequests.ACK_MESSAGE.code, fastLiteAck(lite)],
-    [brokerRequests.SEND_MESSAGE_V2.code, fastSend(sending)],
-    [brokerRequests.SEND_BATCH_MESSAGE.code, fastBatch(sending)],
-    [
-      brokerRequests.END_TRANSACTION.code,
-      fastEnd({ clock, config, store, role, transactions, metrics, owners, lostOffsets }),
-    ],
-    ...pullNames.map((name) => [brokerRequests[name].code, pullOf(name)] as const),
-  ]);
   const served = withRedirects(
     redirectsOf(parts, () => !server.isHalfFull),
     handlers,
@@ -336,13 +307,13 @@ async function listen(
         onDone: timeOthers(metrics),
         waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), noteRefusal),
       }),
-      fast,
-      hasBacklog: () => parts.storing.intake.hasBacklog,
-      beforeAnswers: () => makeSafe(parts),
-      afterAnswers: (turn) => confirm(parts, turn),
+      fast: fastHandlersOf(parts),
+      hasBacklog: () => intake.hasBacklog,
+      beforeAnswers: () => sendPath.makeSafe(),
+      afterAnswers: (turn) => sendPath.confirm(turn),
       onClosed: (connection) => {
         clients.memory.forget(connection);
-        pop.polls.disconnect(connection);
+        parts.delivery.pop.polls.disconnect(connection);
       },
     },
   );
@@ -411,61 +382,11 @@ async function serveGroup(
   return groupPort;
 }
 
-/** Writes messages before their answers are sent, and starts to save changed metadata. */
-function makeSafe({ store, tables, storing, group, logTables }: BrokerParts): void {
-  logTables.write();
-  store.write();
-  tables.metadata.settle();
-  storing.intake.release(store.writtenEnd, group.replication.takeSafeEnd());
-  // Replicas work while the answers are sent, so that their reports are there for the next turn.
-  if (storing.intake.waiting > 0) group.replication.replicas.send();
-  tables.delays.settle(store);
-}
-
-/** Shows consumers what is safe, and lets requests go on that wait for their tables. */
-function confirm({ store, group, logTables, light, pulling }: BrokerParts, turn: EndingTurn): void {
-  store.commit();
-  pulling.polling.endTurn();
-  light.lite.wakeUnlessGathering(turn);
-  logTables.release(group.replication.takeSafeEnd());
-}
-
-/** Must be called before the first request, so that no loss of a message goes unnoticed. */
-function watchStore(parts: BrokerParts, schedule: () => void): void {
-  const { store, logTables, light } = parts;
-  const { role } = parts.group;
-  const { intake } = parts.storing;
-  const { polling } = parts.pulling;
-  const { delayService, timers, transactions, pop } = parts.delivery;
-  let { flushedEnd } = store;
+function refuseWhenDeposed({ group: { role }, pulling, storing }: BrokerParts): void {
   role.onChange(() => {
     if (role.isMaster) return;
-    intake.refuse(0, DEPOSED);
-    polling.wakeAll();
-  });
-  store.observe({
-    onArrival: (queue) => {
-      polling.onArrival(queue);
-      delayService.onArrival(queue);
-      timers?.onArrival(queue);
-      transactions.onArrival(queue);
-      pop.onArrival(queue);
-      logTables.onArrival(queue);
-    },
-    onLightArrival: (name) => light.onArrival(name),
-    onWatermark: () => {
-      light.wake();
-      // Written messages are answered in the same turn. Only syncs end between turns and need a new
-      // one.
-      if (store.flushedEnd === flushedEnd) return;
-      flushedEnd = store.flushedEnd;
-      schedule();
-    },
-    onLost: (from) => {
-      intake.refuse(from);
-      light.lite.onLost();
-      logTables.onLost(from);
-    },
+    storing.intake.refuse(0, DEPOSED);
+    pulling.polling.wakeAll();
   });
 }
 

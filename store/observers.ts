@@ -3,38 +3,55 @@
 import type { LogOffset } from './log/offsets.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 
+type OnArrival = (queue: ConsumeQueue) => void;
+
 /** Callbacks for events of the store. They must not append. */
 export interface StoreObserver {
+  /** If it is set, `onArrival` is called only for the queues of this topic. */
+  readonly topic?: string;
   /** The queue has new confirmed messages. Called once per round, however many there are. */
-  onArrival?(queue: ConsumeQueue): void;
+  readonly onArrival?: OnArrival;
   /** The light queue has a new confirmed message. Called for each one. */
-  onLightArrival?(name: string): void;
+  readonly onLightArrival?: (name: string) => void;
   /** A watermark has changed. */
-  onWatermark?(): void;
+  readonly onWatermark?: () => void;
   /** Messages from `from` on are not stored: they could not be written, or the log was cut. */
-  onLost?(from: LogOffset): void;
+  readonly onLost?: (from: LogOffset) => void;
 }
 
+/** Each event has a list of its own, so that frequent events visit only those who want them. */
 export class Observers {
-  readonly #observers: StoreObserver[] = [];
+  readonly #onArrival: OnArrival[] = [];
+  readonly #byTopic = new Map<string, OnArrival[]>();
+  readonly #onLightArrival: ((name: string) => void)[] = [];
+  readonly #onWatermark: (() => void)[] = [];
+  readonly #onLost: ((from: LogOffset) => void)[] = [];
 
-  add(observer: StoreObserver): void {
-    this.#observers.push(observer);
+  add({ topic, onArrival, onLightArrival, onWatermark, onLost }: StoreObserver): void {
+    if (onArrival !== undefined) {
+      if (topic === undefined) this.#onArrival.push(onArrival);
+      else this.#byTopic.set(topic, [...(this.#byTopic.get(topic) ?? []), onArrival]);
+    }
+    if (onLightArrival !== undefined) this.#onLightArrival.push(onLightArrival);
+    if (onWatermark !== undefined) this.#onWatermark.push(onWatermark);
+    if (onLost !== undefined) this.#onLost.push(onLost);
   }
 
   arrival(queue: ConsumeQueue): void {
-    for (const observer of this.#observers) observer.onArrival?.(queue);
+    for (const notify of this.#onArrival) notify(queue);
+    const ofTopic = this.#byTopic.get(queue.topic.name);
+    if (ofTopic !== undefined) for (const notify of ofTopic) notify(queue);
   }
 
   lightArrival(name: string): void {
-    for (const observer of this.#observers) observer.onLightArrival?.(name);
+    for (const notify of this.#onLightArrival) notify(name);
   }
 
   watermark(): void {
-    for (const observer of this.#observers) observer.onWatermark?.();
+    for (const notify of this.#onWatermark) notify();
   }
 
   lost(from: LogOffset): void {
-    for (const observer of this.#observers) observer.onLost?.(from);
+    for (const notify of this.#onLost) notify(from);
   }
 }

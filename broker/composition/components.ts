@@ -406,6 +406,8 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
   const { topics, groups, offsets, offsetLimit } = core.tables;
   const { delivered, lostOffsets, otherBrokers } = core;
   const polling = new LongPolling(clock, config.heldPullsMax, base.schedule);
+  store.observe({ onArrival: (queue) => polling.onArrival(queue) });
+  core.storing.sendPath.on('afterCommit', () => polling.endTurn());
   return {
     clock,
     config,

@@ -33,6 +33,7 @@ import { Admission } from '../storing/admission.ts';
 import { Intake } from '../storing/intake.ts';
 import { SendAnswer } from '../storing/send-answer.ts';
 import { SendCounts } from '../storing/send-counts.ts';
+import { SendPath } from '../storing/send-path.ts';
 import { Timers } from '../timers/timers.ts';
 import { predefinedTopics } from '../topics/predefined.ts';
 import { MessageSpans } from '../tracing/message-spans.ts';
@@ -65,6 +66,7 @@ export interface Storing {
   readonly answer: SendAnswer;
   readonly sent: SendCounts;
   readonly intake: Intake;
+  readonly sendPath: SendPath;
   readonly shares: FairShares;
 }
 
@@ -103,12 +105,14 @@ export function createCore(base: Base, ports: CorePorts): Core {
   });
   const { replication } = group;
   const storing = createStoring(base, admission, replication, tables);
-  const { intake } = storing;
+  const { intake, sendPath } = storing;
   const timers = config.timerWheelEnable
     ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
     : undefined;
   const clients = createClients(base, tables, group);
   const logTables = new LogTables({ clock, log, internalErrors, store, replication, schedule });
+  sendPath.on('beforeWrite', () => logTables.write());
+  sendPath.on('atEnd', (safeEnd) => logTables.release(safeEnd));
   const removals = new Removals({ clock, store, group, hasJournal: () => journal.isOn });
   const ownTopics = predefinedTopics(config).map(({ topicName }) => topicName);
   const journal: MetadataJournal = new MetadataJournal({
@@ -185,7 +189,7 @@ function createStoring(
   { runtime, config, store, metrics, schedule }: Base,
   admission: Admission,
   replication: Replication,
-  { topics, users }: Tables,
+  { delays, metadata, topics, users }: Tables,
 ): Storing {
   const shares = createShares(runtime.clock, config, store, () => replication.safeEnd);
   const answer = new SendAnswer({
@@ -212,7 +216,15 @@ function createStoring(
     sendTimeout: () => replication.sendTimeout,
     schedule,
   });
-  return { admission, answer, sent, intake, shares };
+  const takeSafeEnd = (): number => replication.takeSafeEnd();
+  const sendPath = new SendPath({ store, intake, takeSafeEnd, schedule });
+  sendPath.on('afterWrite', () => metadata.settle());
+  // Replicas work while the answers are sent, so that their reports are there for the next turn.
+  sendPath.on('afterRelease', () => {
+    if (intake.waiting > 0) replication.replicas.send();
+  });
+  sendPath.on('afterRelease', () => delays.settle(store));
+  return { admission, answer, sent, intake, sendPath, shares };
 }
 
 function createSpans({ runtime, config, metrics }: Pick<Base, 'runtime' | 'config' | 'metrics'>) {

@@ -56,6 +56,7 @@ export async function openLight(
   };
   role.whileMaster(light);
   role.onChange(() => light.lite.wakeAll());
+  storing.sendPath.on('afterCommit', (turn) => light.lite.wakeUnlessGathering(turn));
   return light;
 }
 

@@ -1,11 +1,11 @@
 /** Delivers delayed messages while it runs. */
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import { firstWaiting } from './delay-topic.ts';
 import { DelayedQueue, type DelayedQueueParts } from './delayed-queue.ts';
 
 export interface DelayServiceParts extends DelayedQueueParts {
-  readonly store: DelayedQueueParts['store'] & Pick<MessageStore, 'queuesOf'>;
+  readonly store: DelayedQueueParts['store'] & Pick<MessageStore, 'observe' | 'queuesOf'>;
 }
 
 export class DelayService {
@@ -16,6 +16,12 @@ export class DelayService {
 
   constructor(parts: DelayServiceParts) {
     this.#parts = parts;
+    parts.store.observe({
+      topic: SCHEDULE_TOPIC,
+      onArrival: ({ queueId }) => {
+        if (this.#isRunning) this.#wake(queueId + 1);
+      },
+    });
   }
 
   /** Starts or continues delivery from the saved progress. */
@@ -31,11 +37,6 @@ export class DelayService {
     this.#isRunning = false;
     for (const queue of this.#queues.values()) queue.stop();
     this.#queues.clear();
-  }
-
-  /** Called when a queue has new messages. */
-  onArrival({ topic, queueId }: ConsumeQueue): void {
-    if (topic.isDelayTopic && this.#isRunning) this.#wake(queueId + 1);
   }
 
   /** Log offset of the oldest message that is not delivered yet, on slaves too; or infinite. */

@@ -5,7 +5,6 @@
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
-import type { ConsumeQueue } from '../../store/mod.ts';
 import { type ReaderParts, type ReadTable, TableReader } from './table-reader.ts';
 
 const EXPIRY_CHECK_MS = 100;
@@ -48,10 +47,10 @@ export class LogTables {
   /** The newest first: a table may change those that it is built on, and so writes before them. */
   readonly #answers: Answers[] = [];
   readonly #readers: TableReader[] = [];
-  readonly #byTopic = new Map<string, TableReader>();
 
   constructor(parts: LogTablesParts) {
     this.#parts = parts;
+    parts.store.observe({ onLost: (from) => this.#onLost(from) });
   }
 
   /** Then a replica must be ready to lead, and only its replicas can show that a master still is one. */
@@ -83,7 +82,8 @@ export class LogTables {
   follow(table: ReadTable): TableReader {
     const reader = new TableReader(this.#parts, table);
     this.#readers.push(reader);
-    for (const topic of table.topics) this.#byTopic.set(topic, reader);
+    const onArrival = (): void => reader.wake();
+    for (const topic of table.topics) this.#parts.store.observe({ topic, onArrival });
     return reader;
   }
 
@@ -113,11 +113,7 @@ export class LogTables {
     for (const answers of this.#answers) answers.refuse('deposed');
   }
 
-  onArrival({ topic }: ConsumeQueue): void {
-    this.#byTopic.get(topic.name)?.wake();
-  }
-
-  onLost(logOffset: number): void {
+  #onLost(logOffset: number): void {
     for (const reader of this.#readers) if (logOffset < reader.logEnd) reader.restart();
     for (const answers of this.#answers) {
       answers.table.onLost?.(logOffset);

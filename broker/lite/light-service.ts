@@ -31,6 +31,11 @@ export class LightService {
     this.pulls = new LightPulls(parts, this.offsets, pulling);
     this.lite = new LiteConsumers(parts, this.journal);
     this.#upkeep = new Upkeep(parts, (changes) => this.remove(changes), this.journal);
+    parts.store.observe({
+      onLightArrival: (name) => this.#onArrival(name),
+      onWatermark: () => this.#wake(),
+      onLost: () => this.lite.onLost(),
+    });
   }
 
   /** This broker has become the master. */
@@ -51,7 +56,7 @@ export class LightService {
     this.lite.forgetAll();
   }
 
-  onArrival(name: string): void {
+  #onArrival(name: string): void {
     this.pulls.onArrival(name);
     if (!this.#isMaster) return;
     if (this.#tick === undefined) this.journal.mark();
@@ -64,7 +69,7 @@ export class LightService {
   }
 
   /** Serves the consumers that wait for the messages that have arrived. */
-  wake(): void {
+  #wake(): void {
     this.pulls.wake();
     this.lite.wakeSoon();
   }

@@ -69,6 +69,7 @@ export class PopService implements LogTable {
       apply: (message) => this.#next.journal.apply(message),
     });
     parts.offsetLimit.popReaders = () => this.state?.byReader;
+    store.observe({ onArrival: (queue) => this.#onArrival(queue) });
   }
 
   /** Undefined unless this is a master that has loaded it. */
@@ -151,7 +152,7 @@ export class PopService implements LogTable {
     return this.#session?.write() === true ? 'all' : 'refused';
   }
 
-  onArrival({ topic }: ConsumeQueue): void {
+  #onArrival({ topic }: ConsumeQueue): void {
     if (this.#session !== undefined) this.polls.wake(topic.name);
     else if (topic.name === this.#reviveTopic) this.#load();
   }

@@ -11,7 +11,7 @@
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import { javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -123,13 +123,8 @@ export class Timers {
     this.#saved = saved && this.#precision.fit(saved, this.#timerLog, queueEnd());
     if (this.#precision.hasChanged) this.#damage = 'timerPrecisionMs has changed';
     this.#knowsProgress = (this.#saved?.queueOffset ?? 0) > 0;
-    const nothing = {
-      readMs: this.#slotAt(clock.wallMs()),
-      untilMs: 0,
-      queueOffset: 0,
-      lateEnd: 0,
-    };
-    this.#progress = new TimerProgress(this.#saved ?? nothing);
+    const none = { readMs: this.#slotAt(clock.wallMs()), untilMs: 0, queueOffset: 0, lateEnd: 0 };
+    this.#progress = new TimerProgress(this.#saved ?? none);
     const [wheel, timerLog] = [this.#wheel, this.#timerLog];
     this.#index = new TimerIndex({
       internalErrors,
@@ -174,6 +169,7 @@ export class Timers {
         this.#prepare();
       },
     });
+    store.observe({ topic: TIMER_TOPIC, onArrival: () => this.#onArrival() });
   }
 
   /** Begins to follow the timer topic, as master or slave. */
@@ -203,8 +199,7 @@ export class Timers {
   }
 
   /** Called when a queue has new messages. */
-  onArrival({ topic }: ConsumeQueue): void {
-    if (!topic.isTimerTopic) return;
+  #onArrival(): void {
     if (this.#isOpen || this.#preparation !== undefined) this.#arm(0);
     else if (this.#knowsProgress) this.#prepare();
   }

@@ -27,7 +27,7 @@ import {
   type Log,
   type Random,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
@@ -64,7 +64,14 @@ export interface TransactionParts {
   readonly config: BrokerConfig;
   readonly store: Pick<
     MessageStore,
-    'awaitsRepair' | 'expiry' | 'findRecord' | 'isMessage' | 'queuesOf' | 'rawLog' | 'topic'
+    | 'observe'
+    | 'awaitsRepair'
+    | 'expiry'
+    | 'findRecord'
+    | 'isMessage'
+    | 'queuesOf'
+    | 'rawLog'
+    | 'topic'
   >;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
@@ -135,6 +142,12 @@ export class Transactions implements LogTable {
         parts.schedule();
       },
     });
+    parts.store.observe({
+      topic: HALF_TOPIC,
+      onArrival: () => {
+        if (this.#isRunning) this.#halves.reader.keepUp();
+      },
+    });
   }
 
   /** For a broker that starts as the master, before it listens: it then refuses no decision. */
@@ -197,10 +210,6 @@ export class Transactions implements LogTable {
   }
 
   /** Called when a queue has new messages. */
-  onArrival({ topic }: ConsumeQueue): void {
-    if (this.#isRunning && topic.name === HALF_TOPIC) this.#halves.reader.keepUp();
-  }
-
   /**
    * Ends the transaction of `half`. Returns false if the message cannot be stored now: the producer
    * is asked again later. A second decision about the same transaction changes nothing.

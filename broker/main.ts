@@ -27,7 +27,12 @@ import { addActingMaster, preferElections } from './composition/acting-master.ts
 import { type BrokerParts, openParts } from './composition/components.ts';
 import { dropTopic } from './composition/deletions.ts';
 import { fastHandlersOf } from './composition/fast-requests.ts';
-import { type BrokerHandlers, handlersOf, takeOverSettings } from './composition/requests.ts';
+import {
+  type BrokerHandlers,
+  handlersOf,
+  releasePolls,
+  takeOverSettings,
+} from './composition/requests.ts';
 import { servicesOf } from './composition/services.ts';
 import type { BrokerConfig } from './config.ts';
 import { GroupPort, holdGroupAddress } from './failover/group-port.ts';
@@ -313,7 +318,7 @@ async function listen(
       afterAnswers: (turn) => sendPath.confirm(turn),
       onClosed: (connection) => {
         clients.memory.forget(connection);
-        parts.delivery.pop.polls.disconnect(connection);
+        releasePolls(parts, connection);
       },
     },
   );
@@ -330,7 +335,7 @@ async function listen(
 }
 
 function redirectsOf(parts: BrokerParts, hasRoom: () => boolean): RedirectParts {
-  const { clients, config, delivery, group, pulling, runtime, tables } = parts;
+  const { clients, config, group, runtime, tables } = parts;
   return {
     clock: runtime.clock,
     config,
@@ -340,10 +345,7 @@ function redirectsOf(parts: BrokerParts, hasRoom: () => boolean): RedirectParts 
     consumers: clients.consumers,
     producers: clients.producers,
     hasRoom,
-    releasePolls: (connections) => {
-      pulling.polling.giveUpOn(connections);
-      for (const connection of connections) delivery.pop.polls.disconnect(connection);
-    },
+    releasePolls: (connection) => releasePolls(parts, connection),
   };
 }
 

@@ -401,11 +401,11 @@ function createSending(
 }
 
 function createPulling(base: Base, core: Core): PullHandlerParts {
-  const { runtime, config, store, metrics } = base;
+  const { runtime, config, store, metrics, heldMemory } = base;
   const { clock } = runtime;
   const { topics, groups, offsets, offsetLimit } = core.tables;
   const { delivered, lostOffsets, otherBrokers } = core;
-  const polling = new LongPolling(clock, config.heldPullsMax, base.schedule);
+  const polling = new LongPolling({ clock, heldMemory }, config.heldPullsMax, base.schedule);
   store.observe({ onArrival: (queue) => polling.onArrival(queue) });
   core.storing.sendPath.on('afterCommit', () => polling.endTurn());
   return {
@@ -426,7 +426,7 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
     times: timePulls(metrics),
     polling,
     canaryPulls: createCanaryPulls(base, core, polling),
-    heldMemory: base.heldMemory,
+    heldMemory,
     coldReads: new ColdReads(clock, config),
     knownTerms: new KnownTerms(),
     zoneReads: new ZoneReads(core.group.replication),

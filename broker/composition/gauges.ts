@@ -86,7 +86,7 @@ function observeTables(parts: BrokerParts): void {
   ]);
   metrics.gantry_light_queues.observe(gauge(() => store.light.count));
   metrics.gantry_lite_subscriptions.observe(gauge(() => light.lite.subscriptions));
-  metrics.gantry_held_pulls.observe(gauge(() => pulling.polling.held));
+  metrics.gantry_held_pulls.observe(gauge(() => pulling.polling.held.count));
 }
 
 function observeTraffic({ metrics, delivered, storing: { sent: counts } }: BrokerParts): void {

@@ -20,6 +20,7 @@ import { topicHandlers } from '../admin/topic-handlers.ts';
 import { backupInfo } from '../backup/reporting.ts';
 import { canaryStateHandler } from '../canary/state-handler.ts';
 import { clientHandlers } from '../clients/client-handlers.ts';
+import type { ClientConnection } from '../clients/held-requests.ts';
 import { withSafeAnswers } from '../journal/changing-requests.ts';
 import { withJournalRoom } from '../limits/journaled-requests.ts';
 import { LiteLags } from '../lite/lite-lag.ts';
@@ -95,6 +96,14 @@ export function handlersOf(
   if (!parts.mayHaveMoved) return handlers;
   const { brokerName } = parts.config;
   return withBrokerNameCheck({ brokerName, clock, topics: parts.tables.topics }, handlers);
+}
+
+/** Answers the requests that are held for a client which has left the connection. */
+export function releasePolls(parts: BrokerParts, connection: ClientConnection): void {
+  const { delivery, light, pulling } = parts;
+  for (const { held } of [pulling.polling, delivery.pop.polls, light.lite]) {
+    held.giveUpOn(connection);
+  }
 }
 
 function producerHandlers(parts: BrokerParts): BrokerHandlers {

@@ -27,8 +27,12 @@ const REPEAT_MS = 1000;
  * with all open requests (`tryLock` in `ChannelWrapper.reconnect`). So its senders are kept waiting.
  */
 const QUIET = { beforeMs: 20, afterMs: 10 };
-/** Connections that were left within this time share one search for their pulls. */
-const RELEASE_MS = 20;
+/**
+ * Waiting pulls and pops are answered after this time, so that they move too. By then the requests that
+ * were held back have been read. If a connection breaks after a Java client has left it, the client
+ * does not fail its requests: a pull would wait 30 seconds for its timeout.
+ */
+const RELEASE_MS = 60;
 /** How long a check of the group is valid, and how long a heartbeat waits for one. */
 const CHECK = { validMs: 250, waitMs: 200 };
 /** Bounds the counts of attempts. The oldest is forgotten. */
@@ -44,8 +48,8 @@ export interface RedirectParts {
   readonly producers: Producers;
   /** Whether the server can take more connections than its clients need. */
   readonly hasRoom: () => boolean;
-  /** Answers the pulls and pops that wait on these connections. */
-  readonly releasePolls: (connections: ReadonlySet<ServerConnection>) => void;
+  /** Answers the pulls and pops that wait on the connection. */
+  readonly releasePolls: (connection: ServerConnection) => void;
 }
 
 export function withRedirects(
@@ -71,7 +75,6 @@ class Redirects {
   readonly #dueFromMs = new WeakMap<ServerConnection, number>();
   /** By client id, because a load balancer may always choose the same broker for a client. */
   readonly #attempts = new Map<string, number>();
-  readonly #left = new Set<ServerConnection>();
   #check = { untilMs: -Infinity, isWhole: Promise.resolve(false) };
 
   constructor(parts: RedirectParts) {
@@ -112,22 +115,8 @@ class Redirects {
     const [oldest = ''] = attempts.keys();
     if (attempts.size > COUNTED_MAX.clients) attempts.delete(oldest);
     void connection.holdInputUntil(sleep(clock, QUIET.beforeMs + QUIET.afterMs));
-    // By then the requests that were held back have been read.
-    clock.after(QUIET.beforeMs + 2 * QUIET.afterMs, () => this.#releasePolls(connection));
+    clock.after(RELEASE_MS, () => this.#parts.releasePolls(connection));
     return sleep(clock, QUIET.beforeMs);
-  }
-
-  /**
-   * Answers waiting pulls and pops, so that they move too. If a connection breaks after a Java client
-   * has left it, the client does not fail its requests: a pull then waits 30 seconds for its timeout.
-   */
-  #releasePolls(connection: ServerConnection): void {
-    const { clock, releasePolls } = this.#parts;
-    if (this.#left.add(connection).size > 1) return;
-    clock.after(RELEASE_MS, () => {
-      releasePolls(this.#left);
-      this.#left.clear();
-    });
   }
 
   /** The load balancer may still lead to a dead broker, where the sends of a client would fail. */

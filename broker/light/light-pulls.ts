@@ -17,7 +17,6 @@ import { NO_ANSWER, type Request, type Response } from '../../remoting/mod.ts';
 import { FatalError } from '../../runtime/mod.ts';
 import { isWantedRecord, type LightEntry, type LightQueue } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
-import type { Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
 import { recordFilter } from '../filters/record-filter.ts';
 import type { SetBack } from '../offsets/reader-checks.ts';
@@ -49,10 +48,6 @@ interface Attempt {
   readonly setBack: SetBack | undefined;
 }
 
-interface Waited extends PolledQueue {
-  pulls: number;
-}
-
 /** The memory of a waiting pull without the texts of its request. */
 const HELD_BYTES = 2048;
 const NO_ENDS: Ends = { minOffset: 0, maxOffset: 0 };
@@ -63,9 +58,9 @@ export class LightPulls {
   readonly #offsets: LightOffsets;
   readonly #polling: LongPolling;
   readonly #lookups: PermitLookups;
-  readonly #waited = new Map<string, Waited>();
+  readonly #waited = new Map<string, PolledQueue>();
   /** Of those, the ones with new messages. */
-  readonly #grown = new Set<Waited>();
+  readonly #grown = new Set<PolledQueue>();
 
   constructor(parts: LightParts, offsets: LightOffsets, pulling: PullingParts) {
     const { config, groups, role } = parts;
@@ -296,48 +291,37 @@ export class LightPulls {
     deadlineMs: number,
     attempt: (mayWait: boolean) => boolean,
   ): boolean {
-    const { heldMemory } = this.#parts;
-    const waited = this.#waited.get(name) ?? { waiters: undefined, pulls: 0 };
+    const waited = this.#waited.get(name) ?? { waiters: undefined };
     const bytes = HELD_BYTES + 2 * (header.subscription?.length ?? 0);
-    let share: Share | undefined;
-    const reserve = (): boolean => {
-      const tenant = heldMemory.tenants?.findOfUser(connection.userName);
-      share = heldMemory.take(connection.remote, bytes, tenant, this.#polling.freePlaces);
-      if (share !== undefined && waited.pulls++ === 0) this.#waited.set(name, waited);
-      return share !== undefined;
+    const onReleased = (): void => {
+      if (waited.waiters === undefined) this.#waited.delete(name);
     };
-    const release = (): void => {
-      if (share !== undefined) heldMemory.giveBack(share, bytes);
-      if (--waited.pulls === 0) this.#waited.delete(name);
-    };
-    const hooks = { attempt, reserve, release, connection };
-    return this.#polling.hold(new HeldLightPull(waited, deadlineMs, hooks));
+    const pull = new HeldLightPull(waited, deadlineMs, { attempt, bytes, connection, onReleased });
+    const tenant = this.#parts.heldMemory.tenants?.findOfUser(connection.userName);
+    if (!this.#polling.hold(pull, tenant)) return false;
+    this.#waited.set(name, waited);
+    return true;
   }
 }
 
-interface Hooks extends Pick<HeldPull, 'release' | 'reserve'> {
+interface Hooks {
   readonly attempt: (mayWait: boolean) => boolean;
+  readonly bytes: number;
   readonly connection: PullRequest['connection'];
+  readonly onReleased: () => void;
 }
 
 class HeldLightPull extends HeldPull {
+  override readonly connection: Hooks['connection'];
+  override readonly heldBytes: number;
+  override readonly filter = 'none';
   readonly #hooks: Hooks;
 
   constructor(queue: PolledQueue, deadlineMs: number, hooks: Hooks) {
     super(queue, deadlineMs);
+    this.connection = hooks.connection;
+    this.heldBytes = hooks.bytes;
     this.#hooks = hooks;
-  }
-
-  override get connection(): object {
-    return this.#hooks.connection;
-  }
-
-  override get isAbandoned(): boolean {
-    return this.#hooks.connection.closed;
-  }
-
-  override get filter(): 'none' {
-    return 'none';
   }
 
   override attempt(): boolean {
@@ -345,14 +329,10 @@ class HeldLightPull extends HeldPull {
   }
 
   override giveUp(): void {
-    this.#hooks.attempt(false);
+    if (!this.connection.closed) this.#hooks.attempt(false);
   }
 
-  override reserve(): boolean {
-    return this.#hooks.reserve();
-  }
-
-  override release(): void {
-    this.#hooks.release();
+  override onReleased(): void {
+    this.#hooks.onReleased();
   }
 }

@@ -9,6 +9,7 @@ import { splitLiteQueue } from '../../protocol/mod.ts';
 import type { EndingTurn, ServerConnection } from '../../remoting/mod.ts';
 import { continueSoon, SlicedJob, type Slices, type Timer } from '../../runtime/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
+import { HeldRequests } from '../clients/held-requests.ts';
 import type { LightJournal } from '../light/light-journal.ts';
 import type { LightParts } from '../light/parts.ts';
 import { LiteClient, LiteGroup, type Subscriber, type WaitingPop } from './lite-group.ts';
@@ -22,7 +23,7 @@ export class LiteConsumers {
   readonly journal: LightJournal;
   readonly locks: LiteLocks;
   /** All pops that wait, also those of unknown clients. */
-  readonly waiting = new Set<WaitingPop>();
+  readonly held: HeldRequests<WaitingPop>;
   readonly #groups = new Map<string, LiteGroup>();
   readonly #byParent = new Map<string, Set<LiteGroup>>();
   readonly #woken = new Set<Subscriber>();
@@ -34,6 +35,8 @@ export class LiteConsumers {
   constructor(parts: LightParts, journal: LightJournal) {
     this.parts = parts;
     this.journal = journal;
+    const countMax = (): number => parts.config.maxPopPollingSize;
+    this.held = new HeldRequests(parts, countMax, (pop) => pop.waitsAt?.pops.delete(pop));
     this.#gathering = new PopGathering(parts.clock);
     this.locks = new LiteLocks(parts.clock, ({ group: name, liteTopic }) => {
       const group = this.#groups.get(name);
@@ -142,7 +145,7 @@ export class LiteConsumers {
 
   /** Lets all pops check again whether they may wait. */
   wakeAll(): void {
-    attemptAll([...this.waiting]);
+    attemptAll(this.held.all());
   }
 
   /** The group's offset in the light queue was set. Returns false if the group is not bound to it. */
@@ -235,11 +238,11 @@ export class LiteConsumers {
 
   /** A pop may come before the first subscription of its client. */
   #wakeStrangers(): void {
-    attemptAll([...this.waiting].filter(({ client }) => client === undefined));
+    attemptAll(this.held.all().filter(({ client }) => client === undefined));
   }
 }
 
 /** `pops` is a copy, because a pop that goes on waiting is added to its sets again. */
 function attemptAll(pops: readonly WaitingPop[]): void {
-  for (const pop of pops) pop.attempt();
+  for (const pop of pops) if (pop.isHeld) pop.attempt();
 }

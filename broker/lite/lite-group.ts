@@ -7,10 +7,13 @@
 import { liteQueueOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { NameIndex, NO_NUMBER } from '../../store/mod.ts';
+import type { HeldRequest } from '../clients/held-requests.ts';
 
 /** A request that waits for messages. */
-export interface WaitingPop {
+export interface WaitingPop extends HeldRequest {
   readonly client: LiteClient | undefined;
+  /** The subscriber among whose pops it waits. */
+  readonly waitsAt: Subscriber | undefined;
   /** Searches again, and answers if it finds messages or is refused. */
   attempt(): void;
 }

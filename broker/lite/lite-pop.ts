@@ -5,8 +5,8 @@
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type ServerConnection } from '../../remoting/mod.ts';
-import { FatalError, type Timer } from '../../runtime/mod.ts';
-import type { Share } from '../clients/held-memory.ts';
+import { FatalError } from '../../runtime/mod.ts';
+import { HeldRequest } from '../clients/held-requests.ts';
 import { readMessages } from '../light/reading.ts';
 import { loadsMessages } from '../light/tiered.ts';
 import { isSameAttempt, lockAfterPop } from '../pop/order-lock.ts';
@@ -19,7 +19,8 @@ import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group
 const HELD_BYTES = 2048;
 /** A lite topic that cannot be read now is tried again after this time. */
 const RETRY_MS = 200;
-const TIMER_STEP_MS = 100;
+/** Deadlines are rounded down to this, so that many pops share a timer. */
+const DEADLINE_STEP_MS = 100;
 const NONE: readonly string[] = [];
 
 export interface LitePopRequest {
@@ -61,20 +62,22 @@ interface Taken extends Popped {
   bytes: number;
 }
 
-export class LitePop implements WaitingPop {
+export class LitePop extends HeldRequest implements WaitingPop {
+  override readonly connection: ServerConnection;
+  override readonly heldBytes = HELD_BYTES;
+  waitsAt: Subscriber | undefined;
   client: LiteClient | undefined;
   readonly #lite: LiteConsumers;
   readonly #request: LitePopRequest;
   readonly #listener: PopListener;
   readonly #deadlineMs: number;
   #group: LiteGroup | undefined;
-  /** The subscriber among whose pops it waits. */
-  #waitsAt: Subscriber | undefined;
-  #held: { readonly timer: Timer; readonly share: Share } | undefined;
   #isNew = true;
   #keptMs: number | undefined;
 
   constructor(lite: LiteConsumers, request: LitePopRequest, listener: PopListener) {
+    super();
+    this.connection = request.connection;
     this.#listener = listener;
     this.#lite = lite;
     this.#request = request;
@@ -90,17 +93,20 @@ export class LitePop implements WaitingPop {
     this.#run(NONE);
   }
 
+  override giveUp(): void {
+    this.#end('nothing');
+  }
+
   /** `loaded` are lite topics that it has taken before, and whose messages are in memory now. */
   #run(loaded: readonly string[]): void {
     const former = this.#group;
-    this.#waitsAt?.pops.delete(this);
-    this.#lite.waiting.delete(this);
+    this.waitsAt?.pops.delete(this);
     try {
       const topic = this.#check();
       this.#search(topic, this.#group === former ? loaded : []);
     } catch (error) {
       if (error instanceof FatalError) throw error;
-      this.#release();
+      this.#lite.held.release(this);
       this.#listener.onRefused(error);
     }
     if (former === undefined) return;
@@ -192,7 +198,7 @@ export class LitePop implements WaitingPop {
       this.#run(liteTopics);
       this.#lite.wakeSoon();
     });
-    if (isLoading) this.#release();
+    if (isLoading) this.#lite.held.release(this);
     return isLoading;
   }
 
@@ -287,25 +293,16 @@ export class LitePop implements WaitingPop {
   }
 
   #wait(subscriber: Subscriber | undefined): void {
-    const { parts, waiting } = this.#lite;
-    const { clock, config, heldMemory } = parts;
-    const leftMs = this.#deadlineMs - clock.monotonicMs();
+    const { held, parts } = this.#lite;
+    const leftMs = this.#deadlineMs - parts.clock.monotonicMs();
     if (leftMs <= 0) return this.#end('nothing');
-    if (this.#held === undefined) {
-      const free = config.maxPopPollingSize - waiting.size;
-      const tenant = heldMemory.tenants?.findOfUser(this.#request.userName);
-      const share =
-        free > 0
-          ? heldMemory.take(this.#request.connection.remote, HELD_BYTES, tenant, free)
-          : undefined;
-      if (share === undefined) return this.#end('full');
-      // Timers of the same length share a list.
-      const roundedMs = leftMs > TIMER_STEP_MS ? leftMs - (leftMs % TIMER_STEP_MS) : leftMs;
-      this.#held = { share, timer: clock.after(roundedMs, () => this.#end('nothing')) };
+    if (!this.isHeld) {
+      const tenant = parts.heldMemory.tenants?.findOfUser(this.#request.userName);
+      const earlyMs = leftMs > DEADLINE_STEP_MS ? this.#deadlineMs % DEADLINE_STEP_MS : 0;
+      if (!held.hold(this, this.#deadlineMs - earlyMs, tenant)) return this.#end('full');
     }
-    this.#waitsAt = subscriber;
+    this.waitsAt = subscriber;
     subscriber?.pops.add(this);
-    waiting.add(this);
   }
 
   #end(outcome: Popped['outcome']): void {
@@ -315,16 +312,7 @@ export class LitePop implements WaitingPop {
   }
 
   #answer(popped: Popped): void {
-    this.#release();
+    this.#lite.held.release(this);
     this.#listener.onPopped(popped);
-  }
-
-  #release(): void {
-    if (this.#held === undefined) return;
-    this.#waitsAt?.pops.delete(this);
-    this.#lite.waiting.delete(this);
-    this.#held.timer.cancel();
-    this.#lite.parts.heldMemory.giveBack(this.#held.share, HELD_BYTES);
-    this.#held = undefined;
   }
 }

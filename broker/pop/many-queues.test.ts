@@ -222,7 +222,7 @@ test('after a group is deleted, waiting pops are checked in slices, and its own 
       deleted.map((index) => ask('DELETE_SUBSCRIPTIONGROUP', { groupName: `g${index}` })),
     );
     await wait(100);
-    expect(pop.polls.held).toBe(GROUPS.length - 2);
+    expect(pop.polls.held.count).toBe(GROUPS.length - 2);
     expectSliced(work, GROUPS.length - 2);
     const answers = await Promise.all(waiting);
     expect(deleted.map((index) => answers[index]?.code)).toEqual([26, 26]);

@@ -1,13 +1,14 @@
 /**
- * Long polling: pops and notifications that found nothing wait here, in one line for each group and
- * topic. A line wakes when its topic or a retry topic grows, or when an order lock ends. The options
- * `popPollingSize` and `maxPopPollingSize` bound the lines.
+ * What wakes held pops and notifications (`clients/held-requests.ts`): they are in one line for each
+ * group and topic. A line wakes when its topic or a retry topic grows, or when an order lock ends. The
+ * options `popPollingSize` and `maxPopPollingSize` bound the lines.
  */
 import { realTopicOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
 import { SlicedJob, type Slices, visitInSlices } from '../../runtime/mod.ts';
-import { FILTER_BYTES_PER_CHARACTER, type Share } from '../clients/held-memory.ts';
+import { FILTER_BYTES_PER_CHARACTER } from '../clients/held-memory.ts';
+import { HeldRequest, HeldRequests } from '../clients/held-requests.ts';
 import { type FilterKind, FilterTurns } from '../filters/filter-turns.ts';
 import type { PopParts } from './parts.ts';
 import { READERS_PER_SLICE } from './state.ts';
@@ -34,18 +35,13 @@ export interface Poll {
 
 type PollsParts = Pick<PopParts, 'clock' | 'config' | 'heldMemory'>;
 
-interface Held {
-  readonly deadline: Timer;
-  readonly share: Share;
-}
-
 interface Line {
   readonly key: string;
   readonly group: string;
   /** The topic and its retry topics. */
   readonly topics: readonly string[];
   /** The oldest first. */
-  readonly polls: Map<Poll, Held>;
+  readonly polls: Set<HeldPoll>;
   /** The kind of filter of its newest poll. */
   filter: FilterKind;
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
@@ -57,49 +53,39 @@ const ALARM_MS_MAX = 1000;
 const POLL_BYTES = 2048;
 
 export class Polls {
+  readonly held: HeldRequests<HeldPoll>;
   readonly #parts: PollsParts;
   readonly #lines = new Map<string, Line>();
   readonly #byTopic = new Map<string, Set<Line>>();
-  readonly #byConnection = new Map<ServerConnection, Set<Poll>>();
   readonly #waking: SlicedJob;
   readonly #filtering: FilterTurns<Line>;
   #mustWakeAll = false;
-  #held = 0;
 
   constructor(parts: PollsParts) {
     this.#parts = parts;
+    const countMax = (): number => parts.config.maxPopPollingSize;
+    this.held = new HeldRequests(parts, countMax, (held) => this.#remove(held));
     this.#waking = new SlicedJob(parts.clock);
     this.#filtering = new FilterTurns(parts.clock, (line) => this.#wake(line));
   }
 
-  get held(): number {
-    return this.#held;
-  }
-
   count(topic: string, group: string, queueId: number): number {
-    const polls = this.#lines.get(`${topic}@${group}`)?.polls.keys() ?? [];
-    return [...polls].filter((poll) => poll.queueId === queueId).length;
+    const polls = this.#lines.get(`${topic}@${group}`)?.polls ?? [];
+    return [...polls].filter(({ poll }) => poll.queueId === queueId).length;
   }
 
   /** Returns false if too many polls wait. `againMs` is the result of the first attempt. */
   hold(poll: Poll, waitMs: number, againMs: number): boolean {
     const { clock, config, heldMemory } = this.#parts;
-    const known = this.#findLine(poll);
-    if (
-      this.#held >= config.maxPopPollingSize ||
-      (known?.polls.size ?? 0) >= config.popPollingSize
-    ) {
-      return false;
-    }
+    const known = this.#lines.get(`${poll.topic}@${poll.group}`);
+    if ((known?.polls.size ?? 0) >= config.popPollingSize) return false;
+    const held = new HeldPoll(poll, known ?? newLine(poll));
     const tenant = heldMemory.tenants?.findOwner(poll.group);
-    const free = config.maxPopPollingSize - this.#held;
-    const share = heldMemory.take(poll.connection.remote, bytesOf(poll), tenant, free);
-    if (share === undefined) return false;
-    const line = known ?? this.#addLine(poll);
-    line.polls.set(poll, { deadline: clock.after(waitMs, () => this.#giveUp(poll)), share });
+    if (!this.held.hold(held, clock.monotonicMs() + waitMs, tenant)) return false;
+    const { line } = held;
+    if (known === undefined) this.#addLine(line);
+    line.polls.add(held);
     line.filter = poll.filter;
-    addTo(this.#byConnection, poll.connection, poll);
-    this.#held++;
     this.#setAlarm(line, againMs);
     return true;
   }
@@ -124,10 +110,6 @@ export class Polls {
     for (const line of this.#lines.values()) this.#wake(line);
   }
 
-  disconnect(connection: ServerConnection): void {
-    for (const poll of this.#byConnection.get(connection) ?? []) this.#giveUp(poll);
-  }
-
   /** A call of `wakeAll` in a pause causes another pass, for the lines that this one has passed. */
   *#wakeInSlices(): Slices {
     while (this.#mustWakeAll) {
@@ -147,11 +129,12 @@ export class Polls {
 
   #wake(line: Line): void {
     const emptyKinds = new Set<string>();
-    for (const poll of line.polls.keys()) {
+    for (const held of line.polls) {
+      const { poll } = held;
       const kind = poll.isCanary() ? `canary ${poll.kind}` : poll.kind;
       if (emptyKinds.has(kind)) continue;
       const outcome = poll.attempt();
-      if (outcome === 'ended') this.#remove(poll);
+      if (outcome === 'ended') this.held.release(held);
       else {
         emptyKinds.add(kind);
         this.#setAlarm(line, outcome);
@@ -173,56 +156,48 @@ export class Polls {
     line.alarm = { timer, atMs };
   }
 
-  #findLine({ topic, group }: Pick<Poll, 'topic' | 'group'>): Line | undefined {
-    return this.#lines.get(`${topic}@${group}`);
-  }
-
-  #addLine({ topic, group }: Poll): Line {
-    const topics = [topic, realTopicOf(topic, group, 1), realTopicOf(topic, group, 2)];
-    const line: Line = {
-      key: `${topic}@${group}`,
-      group,
-      topics,
-      polls: new Map(),
-      filter: 'none',
-      alarm: undefined,
-    };
+  #addLine(line: Line): void {
     this.#lines.set(line.key, line);
-    for (const name of topics) addTo(this.#byTopic, name, line);
-    return line;
+    for (const name of line.topics) {
+      this.#byTopic.set(name, (this.#byTopic.get(name) ?? new Set()).add(line));
+    }
   }
 
-  #giveUp(poll: Poll): void {
-    this.#remove(poll);
-    poll.giveUp();
-  }
-
-  #remove(poll: Poll): void {
-    const line = this.#findLine(poll);
-    const held = line?.polls.get(poll);
-    if (line === undefined || held === undefined) return;
-    line.polls.delete(poll);
-    held.deadline.cancel();
-    this.#parts.heldMemory.giveBack(held.share, bytesOf(poll));
-    removeFrom(this.#byConnection, poll.connection, poll);
-    this.#held--;
+  #remove(held: HeldPoll): void {
+    const { line } = held;
+    line.polls.delete(held);
     if (line.polls.size > 0) return;
     line.alarm?.timer.cancel();
     this.#lines.delete(line.key);
-    for (const name of line.topics) removeFrom(this.#byTopic, name, line);
+    for (const name of line.topics) {
+      const lines = this.#byTopic.get(name);
+      lines?.delete(line);
+      if (lines?.size === 0) this.#byTopic.delete(name);
+    }
   }
 }
 
-function bytesOf({ filterLength }: Poll): number {
-  return POLL_BYTES + FILTER_BYTES_PER_CHARACTER * filterLength;
+class HeldPoll extends HeldRequest {
+  override readonly connection: ServerConnection;
+  override readonly heldBytes: number;
+  readonly poll: Poll;
+  readonly line: Line;
+
+  constructor(poll: Poll, line: Line) {
+    super();
+    this.connection = poll.connection;
+    this.heldBytes = POLL_BYTES + FILTER_BYTES_PER_CHARACTER * poll.filterLength;
+    this.poll = poll;
+    this.line = line;
+  }
+
+  override giveUp(): void {
+    this.poll.giveUp();
+  }
 }
 
-function addTo<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
-  sets.set(key, (sets.get(key) ?? new Set<V>()).add(value));
-}
-
-function removeFrom<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
-  const set = sets.get(key);
-  set?.delete(value);
-  if (set?.size === 0) sets.delete(key);
+function newLine({ topic, group }: Poll): Line {
+  const topics = [topic, realTopicOf(topic, group, 1), realTopicOf(topic, group, 2)];
+  const key = `${topic}@${group}`;
+  return { key, group, topics, polls: new Set(), filter: 'none', alarm: undefined };
 }

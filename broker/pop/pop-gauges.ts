@@ -12,7 +12,7 @@ export function observePop(pop: PopService): void {
       labels: { queue_id: String(queueId) },
       value: pop.state === undefined ? 0 : Math.max(0, value(queueId)),
     }));
-  metrics.gantry_held_pops.observe(one(() => pop.polls.held));
+  metrics.gantry_held_pops.observe(one(() => pop.polls.held.count));
   metrics.rocketmq_pop_checkpoint_buffer_size.observe(one(() => pop.state?.openCount ?? 0));
   metrics.rocketmq_pop_offset_buffer_size.observe(one(() => pop.state?.unexported.moved.size ?? 0));
   metrics.rocketmq_pop_revive_lag_milliseconds.observe(

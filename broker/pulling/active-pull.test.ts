@@ -51,11 +51,9 @@ class Client {
  */
 function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
   const client = new Client();
-  const polling = new LongPolling(
-    { monotonicMs: () => 0, every: () => never } as never as Clock,
-    9,
-    () => undefined,
-  );
+  const clock = { monotonicMs: () => 0, after: () => never } as never as Clock;
+  const heldMemory = new HeldMemory(1e6, () => undefined);
+  const polling = new LongPolling({ clock, heldMemory }, 9, () => undefined);
   const read = (_query: QueueQuery, result: QueueRead): void => {
     result.status = 'FOUND';
     result.messages = 1;
@@ -112,10 +110,10 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       offsets: new ConsumerOffsets(() => 0),
       lostOffsets: { isWatching: false } as never,
       polling,
-      heldMemory: new HeldMemory(1e6, () => undefined),
+      heldMemory,
       delivered: new DeliveryCounts(),
       coldReads: new ColdReads({} as Clock, brokerConfig()),
-      clock: { monotonicMs: () => 0 } as Clock,
+      clock,
       zoneReads: {} as never,
       times: () => undefined,
       quotas: { requireCredit() {}, count() {} } as never,

@@ -7,7 +7,6 @@
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { answer, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead, queueOffset } from '../../store/mod.ts';
-import type { Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
@@ -69,7 +68,6 @@ export class ActivePull extends HeldPull {
   /** A filter examines only the messages that were loaded for it. */
   #entriesMax = ENTRIES_MAX;
   #wasHeld = false;
-  #share: Share | undefined;
 
   /** Throws a `Failure` if the pull is not permitted. */
   constructor(parts: PullParts, terms: PullTerms, parameters: PullParameters) {
@@ -97,8 +95,8 @@ export class ActivePull extends HeldPull {
     return this.#parameters.connection;
   }
 
-  override get isAbandoned(): boolean {
-    return this.#parameters.connection.closed;
+  override get heldBytes(): number {
+    return HELD_BYTES;
   }
 
   override get filter(): FilterKind {
@@ -145,6 +143,7 @@ export class ActivePull extends HeldPull {
   }
 
   override giveUp(): void {
+    if (this.connection.closed) return;
     try {
       this.#renewPermit();
       this.#select();
@@ -154,26 +153,23 @@ export class ActivePull extends HeldPull {
     }
   }
 
-  override reserve(): boolean {
+  override onReleased(): void {
     const terms = this.#terms;
-    const { heldMemory } = this.#parts;
-    const { remote } = this.#parameters.connection;
-    const tenant = heldMemory.tenants?.findOfUser(this.#userName);
-    terms.heldPulls++;
-    terms.share ??= heldMemory.take(remote, terms.bytes, tenant);
-    this.#share =
-      terms.share && heldMemory.take(remote, HELD_BYTES, tenant, this.#parts.polling.freePlaces);
-    if (this.#share === undefined) this.release();
-    return this.#share !== undefined;
+    if (--terms.heldPulls > 0 || terms.share === undefined) return;
+    this.#parts.heldMemory.giveBack(terms.share, terms.bytes);
+    terms.share = undefined;
   }
 
-  override release(): void {
+  /** The memory of the terms counts once for all pulls that share them. */
+  #hold(): boolean {
     const terms = this.#terms;
-    const { heldMemory } = this.#parts;
-    if (this.#share !== undefined) heldMemory.giveBack(this.#share, HELD_BYTES);
-    if (--terms.heldPulls > 0 || terms.share === undefined) return;
-    heldMemory.giveBack(terms.share, terms.bytes);
-    terms.share = undefined;
+    const { heldMemory, polling } = this.#parts;
+    const tenant = heldMemory.tenants?.findOfUser(this.#userName);
+    terms.heldPulls++;
+    terms.share ??= heldMemory.take(this.connection.remote, terms.bytes, tenant);
+    if (terms.share !== undefined && polling.hold(this, tenant)) return true;
+    this.onReleased();
+    return false;
   }
 
   #answerOrHold(): void {
@@ -184,7 +180,7 @@ export class ActivePull extends HeldPull {
     }
     this.#select();
     const isNothing = codeOf(this.#status, this.#offset) === responseCodes.PULL_NOT_FOUND;
-    this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#parts.polling.hold(this);
+    this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#hold();
     if (this.#wasHeld) recentRequests.ahead++;
     else this.#answer();
   }
@@ -218,7 +214,7 @@ export class ActivePull extends HeldPull {
   }
 
   #resume(hasExamined: boolean): void {
-    if (this.isAbandoned) return;
+    if (this.connection.closed) return;
     try {
       this.#renewPermit();
       if (hasExamined || !this.#waitsForExamined()) this.#answerOrHold();
@@ -232,9 +228,7 @@ export class ActivePull extends HeldPull {
     if (this.#loadsLeft === 0 || read.messages === 0) return false;
     return this.#parts.store.readAhead(read, () => {
       this.#loadsLeft = this.connection.account?.isLimited === true ? this.#loadsLeft - 1 : 0;
-      this.connection.runInShare(() => {
-        if (!this.isAbandoned) this.giveUp();
-      });
+      this.connection.runInShare(() => this.giveUp());
     });
   }
 
@@ -246,7 +240,7 @@ export class ActivePull extends HeldPull {
     }
     return coldReads.hold(() => {
       this.#hasWaited = true;
-      if (!this.isAbandoned) this.giveUp();
+      this.giveUp();
     });
   }
 

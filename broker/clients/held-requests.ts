@@ -1,0 +1,122 @@
+/**
+ * Long polling, for pulls, pops, notifications and pops of lite topics. A request that found nothing
+ * is held until its owner releases it, its time is up, or its client leaves. The owner decides only
+ * what wakes it.
+ *
+ * The number and the memory of held requests are bounded; a further one must be answered at once.
+ * Requests with the same deadline share a timer.
+ */
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Clock, Timer } from '../../runtime/mod.ts';
+import type { HeldMemory, Share } from './held-memory.ts';
+
+export type ClientConnection = Pick<ServerConnection, 'closed' | 'remote'>;
+
+export abstract class HeldRequest {
+  /** Only `HeldRequests` writes these two. */
+  deadline: Deadline<HeldRequest> | undefined = undefined;
+  share: Share | undefined = undefined;
+
+  abstract get connection(): ClientConnection;
+  /** Its memory while it is held. */
+  abstract get heldBytes(): number;
+  /** Answers without further waiting. It is also called when the connection has closed. */
+  abstract giveUp(): void;
+
+  get isHeld(): boolean {
+    return this.deadline !== undefined;
+  }
+}
+
+interface Deadline<T> {
+  readonly atMs: number;
+  readonly timer: Timer;
+  readonly requests: Set<T>;
+}
+
+export interface HoldingParts {
+  readonly clock: Clock;
+  readonly heldMemory: HeldMemory;
+}
+
+export class HeldRequests<T extends HeldRequest> {
+  readonly #parts: HoldingParts;
+  readonly #countMax: () => number;
+  readonly #onReleased: (request: T) => void;
+  readonly #deadlines = new Map<number, Deadline<T>>();
+  readonly #byConnection = new WeakMap<ClientConnection, Set<T>>();
+  #count = 0;
+
+  /** `onReleased` removes a request from what wakes it. */
+  constructor(parts: HoldingParts, countMax: () => number, onReleased: (request: T) => void) {
+    this.#parts = parts;
+    this.#countMax = countMax;
+    this.#onReleased = onReleased;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** A copy. */
+  all(): T[] {
+    return [...this.#deadlines.values()].flatMap(({ requests }) => [...requests]);
+  }
+
+  /** `untilMs` is monotonic time. Returns false if there is no room, or the client has gone. */
+  hold(request: T, untilMs: number, tenant: object | undefined): boolean {
+    const { connection, heldBytes } = request;
+    const free = this.#countMax() - this.#count;
+    if (free <= 0 || connection.closed) return false;
+    request.share = this.#parts.heldMemory.take(connection.remote, heldBytes, tenant, free);
+    if (request.share === undefined) return false;
+    request.deadline = this.#deadlines.get(untilMs) ?? this.#addDeadline(untilMs);
+    request.deadline.requests.add(request);
+    const others = this.#byConnection.get(connection);
+    if (others === undefined) this.#byConnection.set(connection, new Set([request]));
+    else others.add(request);
+    this.#count++;
+    return true;
+  }
+
+  /** Does not answer the request. Does nothing unless it is held. */
+  release(request: T): void {
+    const { deadline, share } = request;
+    if (deadline === undefined || share === undefined) return;
+    request.deadline = undefined;
+    deadline.requests.delete(request);
+    if (deadline.requests.size === 0) {
+      deadline.timer.cancel();
+      this.#deadlines.delete(deadline.atMs);
+    }
+    this.#byConnection.get(request.connection)?.delete(request);
+    this.#parts.heldMemory.giveBack(share, request.heldBytes);
+    this.#count--;
+    this.#onReleased(request);
+  }
+
+  /** The connection has closed, or its client is sent to another one. */
+  giveUpOn(connection: ClientConnection): void {
+    this.#giveUp(this.#byConnection.get(connection) ?? []);
+  }
+
+  giveUpAll(): void {
+    for (const { requests } of this.#deadlines.values()) this.#giveUp(requests);
+  }
+
+  #addDeadline(atMs: number): Deadline<T> {
+    const { clock } = this.#parts;
+    const requests = new Set<T>();
+    const delayMs = Math.max(0, atMs - clock.monotonicMs());
+    const deadline = { atMs, requests, timer: clock.after(delayMs, () => this.#giveUp(requests)) };
+    this.#deadlines.set(atMs, deadline);
+    return deadline;
+  }
+
+  #giveUp(requests: Iterable<T>): void {
+    for (const request of requests) {
+      this.release(request);
+      request.giveUp();
+    }
+  }
+}

@@ -101,6 +101,9 @@ export interface Disk {
    * may. New files are made that way. Absent if the disk knows no rights.
    */
   makePrivate?(path: string): void;
-  /** Keeps other processes out of `folder`; throws `DiskError` `Locked`, naming the holder. */
-  lock(folder: string): Promise<FolderLock>;
+  /**
+   * Keeps other processes out of `folder`; throws `DiskError` `Locked`, naming the holder. With
+   * `subfolder`, the files of the lock are in that subfolder, which is removed at the release.
+   */
+  lock(folder: string, subfolder?: string): Promise<FolderLock>;
 }

@@ -121,22 +121,9 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   requireValidOptions(options);
   const { folder } = options;
   makeDurableFolder(runtime.disk, folder);
-  const lock = await lockStore(runtime.disk, options);
+  const lock = await lockStore(runtime.disk, options, () => requireUsable(runtime, options));
   let background: BackgroundDisk | undefined;
   try {
-    requireSupported(runtime, options);
-    const missing = findMissingLog(runtime.disk, options);
-    if (missing !== undefined) {
-      throw new StoreError('Unreadable', `Cannot open ${folder}: ${missing}`);
-    }
-    requireFormat(runtime.disk, folder);
-    const { owner, restoredFrom } = options;
-    if (owner !== undefined) {
-      if (restoredFrom !== undefined) {
-        await releaseStore(runtime.disk, folder, { from: restoredFrom, owner });
-      }
-      requireOwner(runtime.disk, folder, owner);
-    }
     const isOurs = isCheckpointOurs(runtime.disk, `${folder}/checkpoint`);
     const committed =
       options.dledgerId === undefined ? await leaveDledger(runtime.disk, options, isOurs) : 0;
@@ -147,6 +134,23 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
     background?.close();
     lock.release();
     throw error;
+  }
+}
+
+async function requireUsable(runtime: StoreRuntime, options: StoreOptions): Promise<void> {
+  const { folder } = options;
+  requireSupported(runtime, options);
+  const missing = findMissingLog(runtime.disk, options);
+  if (missing !== undefined) {
+    throw new StoreError('Unreadable', `Cannot open ${folder}: ${missing}`);
+  }
+  requireFormat(runtime.disk, folder);
+  const { owner, restoredFrom } = options;
+  if (owner !== undefined) {
+    if (restoredFrom !== undefined) {
+      await releaseStore(runtime.disk, folder, { from: restoredFrom, owner });
+    }
+    requireOwner(runtime.disk, folder, owner);
   }
 }
 

@@ -37,14 +37,8 @@ export class StoppedStore implements Disposable {
     if (logStart === undefined) {
       throw new StoreError('BadOption', 'it has no log. Check the paths in the file of the broker');
     }
-    const lock = await lockStore(disk, options);
-    try {
-      requireUsable(disk, options);
-      return new StoppedStore(disk, options.folder, logStart, lock);
-    } catch (error) {
-      lock.release();
-      throw error;
-    }
+    const lock = await lockStore(disk, options, () => requireUsable(disk, options));
+    return new StoppedStore(disk, options.folder, logStart, lock);
   }
 
   private constructor(disk: Disk, folder: string, logStart: number, lock: FolderLock) {

@@ -65,7 +65,8 @@ export const floods: Readonly<Record<string, Flood>> = {
     }),
     prepare: (servers) => new Flooder(sendsOf(4096, 16), servers).run((n) => n < QUEUES * BACKLOG),
     beforeStart: ({ store }) => {
-      for (const file of readdirSync(`${store}/commitlog`).sort().slice(0, 8)) {
+      const files = readdirSync(`${store}/commitlog`).filter((name) => /^\d+$/.test(name));
+      for (const file of files.sort().slice(0, 8)) {
         execFileSync('dd', [
           `if=${store}/commitlog/${file}`,
           'status=none',

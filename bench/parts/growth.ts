@@ -240,6 +240,7 @@ export const growthParts = {
 function logFiles(storeFolder: string): string[] {
   const folder = join(storeFolder, 'commitlog');
   return readdirSync(folder)
+    .filter((name) => /^\d+$/.test(name))
     .sort()
     .map((name) => join(folder, name));
 }

@@ -8,7 +8,7 @@
  * A Java broker locks byte 0 of the file `lock` instead. We cannot take that lock, but Linux shows
  * which process holds it. A Java broker that starts while we hold the folder does not see us.
  */
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { type FolderLock } from '../disk.ts';
@@ -22,14 +22,33 @@ const HOLDER = 'gantry.lock.holder';
 const JAVA = 'lock';
 
 /** The folder must exist. */
-export function lockFolder(folder: string): Promise<FolderLock> {
+export function lockFolder(folder: string, subfolder?: string): Promise<FolderLock> {
   return new Promise((resolve) => {
-    resolve(lockNow(folder));
+    translated(`lock ${folder}`, () => statSync(folder));
+    resolve(subfolder === undefined ? lockNow(folder) : lockInSubfolder(folder, subfolder));
   });
 }
 
-function lockNow(folder: string): FolderLock {
-  translated(`lock ${folder}`, () => statSync(folder));
+function lockInSubfolder(folder: string, subfolder: string): FolderLock {
+  const place = join(folder, subfolder);
+  translated(`lock ${folder}`, () => mkdirSync(place, { recursive: true }));
+  const lock = lockNow(folder, place);
+  let isHeld = true;
+  const release = (): void => {
+    try {
+      // After the release, the subfolder may belong to the next holder.
+      if (isHeld) rmSync(place, { recursive: true });
+    } catch {
+      // The next holder uses the files that are left.
+    }
+    isHeld = false;
+    lock.release();
+  };
+  return { release };
+}
+
+/** `place` is the folder for the files of the lock. */
+function lockNow(folder: string, place = folder): FolderLock {
   const javaPid = findLockHolder(join(folder, JAVA));
   if (javaPid !== undefined) {
     throw new DiskError(
@@ -37,14 +56,14 @@ function lockNow(folder: string): FolderLock {
       `Cannot lock ${folder}: process ${javaPid}, a RocketMQ broker, uses it. Stop it first`,
     );
   }
-  const release = translated(`lock ${folder}`, () => lockFile(join(folder, OURS)));
+  const release = translated(`lock ${folder}`, () => lockFile(join(place, OURS)));
   if (release === undefined) {
-    const holder = holderOf(folder);
+    const holder = holderOf(place);
     const message = `Cannot lock ${folder}: ${holder} uses it. Stop it first, or use another folder`;
     throw new DiskError('Locked', message);
   }
   try {
-    writeFileSync(join(folder, HOLDER), `process ${process.pid} on ${hostname()}`);
+    writeFileSync(join(place, HOLDER), `process ${process.pid} on ${hostname()}`);
   } catch {
     // The disk may be full. The lock holds without this name.
   }

@@ -217,7 +217,7 @@ export function noteLogFolders(disk: Disk, root: string, folders: LogFolders | u
 }
 
 /** A line without its end was cut by a crash. */
-function notedFolders(disk: Disk, root: string): string[] {
+export function notedFolders(disk: Disk, root: string): string[] {
   return readText(disk, `${root}/${NOTE}`).split('\n').slice(0, -1);
 }
 

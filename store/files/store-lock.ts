@@ -1,11 +1,17 @@
 /**
  * Keeps other processes out of a store, and out of the folders of its log: a copied file may name
- * another root and the same log. RocketMQ allows only log files in those folders, so the lock of each
- * is in a folder beside it.
+ * another root and the same log.
+ *
+ * The lock of a log folder is inside that folder, so it holds under every path, link and mount. It is
+ * in a subfolder, because RocketMQ takes every file there for a part of the log. DLedger does not skip
+ * subfolders either, so a member of a DLedger group keeps its locks beside the folders.
  */
 import { type Disk, DiskError, type FolderLock, makeDurableFolder } from '../../runtime/mod.ts';
+import { notedFolders } from './log-folders.ts';
 import { StoreError } from './store-error.ts';
 import { storeFolders } from './store-files.ts';
+
+const LOCK_FOLDER = '.gantry-lock';
 
 /** The options of the store that matter here. */
 interface LockOptions {
@@ -16,16 +22,24 @@ interface LockOptions {
   readonly dledgerDataFolder?: string;
 }
 
-/** Throws a `StoreError` if one of the folders is in use. */
-export async function lockStore(disk: Disk, options: LockOptions): Promise<FolderLock> {
+/**
+ * Throws a `StoreError` if one of the folders is in use. `requireUsable` runs when the root is locked,
+ * and before a missing log folder is created.
+ */
+export async function lockStore(
+  disk: Disk,
+  options: LockOptions,
+  requireUsable?: () => Promise<void> | void,
+): Promise<FolderLock> {
   const locks: FolderLock[] = [];
   const release = (): void => {
     for (const lock of locks) lock.release();
   };
   try {
     locks.push(await disk.lock(options.folder));
+    await requireUsable?.();
     for (const folder of logFoldersOf(options)) {
-      locks.push(...(await lockIfPossible(disk, `${folder}.gantry-lock`)));
+      locks.push(...(await lockLogFolder(disk, options, folder)));
     }
     makeStorePrivate(disk, options);
     return { release };
@@ -54,11 +68,20 @@ function logFoldersOf(options: LockOptions): Set<string> {
   return new Set(folders.map((folder) => folder.replace(/(?<!\/)\/+$/, '')));
 }
 
-/** The broker may have no right to write beside a mount point, and it must start on a full disk. */
-async function lockIfPossible(disk: Disk, folder: string): Promise<FolderLock[]> {
+/** Returns no lock if the disk refuses its files, because a broker must start on a full disk. */
+async function lockLogFolder(
+  disk: Disk,
+  options: LockOptions,
+  folder: string,
+): Promise<FolderLock[]> {
+  const isInside = options.dledgerId === undefined;
+  // Its disk may not be mounted. `openLogFolders` refuses the store then.
+  const isGone = !disk.exists(folder) && notedFolders(disk, options.folder).includes(folder);
+  if (isInside && isGone) return [];
+  const locked = isInside ? folder : `${folder}${LOCK_FOLDER}`;
   try {
-    makeDurableFolder(disk, folder);
-    return [await disk.lock(folder)];
+    makeDurableFolder(disk, locked);
+    return [await disk.lock(locked, isInside ? LOCK_FOLDER : undefined)];
   } catch (error) {
     if (isLocked(error) || !(error instanceof DiskError)) throw error;
     return [];

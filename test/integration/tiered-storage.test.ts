@@ -29,9 +29,9 @@ test('messages that have left the disk are read from S3, whole and in order', as
     },
   });
   await send(broker, 0, MESSAGES);
-  await expect
-    .poll(() => readdirSync(join(folder, 'store', 'commitlog')), { timeout: 90_000 })
-    .toHaveLength(1);
+  const logFiles = () =>
+    readdirSync(join(folder, 'store', 'commitlog')).filter((name) => /^\d+$/.test(name));
+  await expect.poll(logFiles, { timeout: 90_000 }).toHaveLength(1);
   const expected = Array.from({ length: MESSAGES }, (_, number) => `message ${number}`);
   expect(await served(broker, `message ${MESSAGES - 1}`)).toEqual(expected);
   expect(Object.values(proxy.faults)).not.toContain(0);

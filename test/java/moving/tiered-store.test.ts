@@ -146,7 +146,8 @@ async function leaveToTier(wire: Wire, store: string): Promise<void> {
   await wire.success({ code: UPDATE_BROKER_CONFIG, body: Buffer.from('fileReservedTime=0') });
   await wire.success({ code: DELETE_EXPIRED_COMMITLOG });
   // The second file is made in advance.
-  await expect.poll(() => readdirSync(`${store}/commitlog`).length, POLLING).toBeLessThan(3);
+  const logFiles = () => readdirSync(`${store}/commitlog`).filter((name) => /^\d+$/.test(name));
+  await expect.poll(() => logFiles().length, POLLING).toBeLessThan(3);
 }
 
 /** A line for each record, with a hash of all its bytes but the log offset. */

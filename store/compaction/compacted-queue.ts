@@ -201,13 +201,13 @@ export class CompactedQueue {
   *repair(logStart: number = this.#sureLogStart): Work {
     const parts = this.#parts;
     const { queue, state } = this;
-    const { records: folder } = this.#folders.live;
+    const folders = this.#folders.live;
     const knownEnd = this.#pairs.end;
     let isLoss = false as boolean;
     const isExpired = (record: Buffer): boolean => offsetOf(record) < logStart;
     yield* this.#replace(FREE_RATIO_MIN, function* (write) {
       let foundEnd = 0;
-      const lostFrom = yield* salvage(parts, folder, (records) => {
+      const lostFrom = yield* salvage(parts, folders, (records) => {
         if (records.length > 0) foundEnd = endOf(records);
         return write(records.filter(isExpired));
       });

@@ -223,6 +223,21 @@ test('a damaged record is the only one that is lost, and the queue says so', asy
   expect(keys.incompleteQueues).toBe(1);
 });
 
+test.each<[string, (driven: DrivenStore, path: string) => Promise<void> | void]>([
+  ['removed', (driven, path) => driven.remove(path)],
+  ['zeroed', (driven, path) => driven.write(path, Buffer.alloc(compaction.recordsBytes))],
+])('a file of records that was %s in the middle of a queue counts as a loss', async (_, harm) => {
+  const keys = await withExpiredKeys();
+  const { driven } = keys;
+  await driven.close();
+  const files = driven.runtime.disk.list(`${FOLDER}/${RECORDS}`);
+  expect(files.length).toBeGreaterThan(2);
+  await harm(driven, `${RECORDS}/${files[1]?.name}`);
+  await keys.open();
+  expect((await keys.read()).size).toBeLessThan(keys.newest.size);
+  expect(keys.incompleteQueues).toBe(1);
+});
+
 /** Nothing but the scan reads the files. The last file of records is damaged. */
 async function withUnreadDamage(scanBytesPerSecond: number, hasCopies = true): Promise<Keys> {
   const keys = await withExpiredKeys();

@@ -25,7 +25,7 @@ import type { CommitLog } from '../log/commit-log.ts';
 import { UNIT_BYTES, UnitView } from '../queues/batch-unit.ts';
 import { KeptRecord } from './kept-record.ts';
 
-const FILE_NAME = /^\d{20}$/;
+export const FILE_NAME = /^\d{20}$/;
 /** One read returns at most this much, or one record. */
 export const RUN = { bytes: 256 * 1024, records: 256 };
 const BLOCK_BYTES = 64 * 1024;

@@ -6,10 +6,11 @@
  * new ones up, and removes the old ones. Wherever that was interrupted, the records of all these files
  * together are complete. So they are merged by queue offset.
  */
-import { MAGIC_BLANK, MAGIC_V1, MAGIC_V2, RECORD_BYTES_MIN } from '../../protocol/mod.ts';
+import { MAGIC_BLANK, MAGIC_V1, MAGIC_V2, RECORD_BYTES_MIN, viewOf } from '../../protocol/mod.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import { PAGE_BYTES } from '../files/segments.ts';
-import { type PairsParts, RUN, tryRead } from './file-pairs.ts';
+import { UNIT_BYTES, UnitView } from '../queues/batch-unit.ts';
+import { FILE_NAME, type PairFolders, type PairsParts, RUN, tryRead } from './file-pairs.ts';
 import { KeptRecord } from './kept-record.ts';
 import { offsetOf } from './rewrite.ts';
 import type { Work } from './work.ts';
@@ -21,14 +22,14 @@ const ZEROS = Buffer.alloc(RUN.bytes);
 /** Returns the first queue offset at which records may be lost; infinite if there is none. */
 export function* salvage(
   parts: PairsParts,
-  folder: string,
+  folders: PairFolders,
   write: (records: readonly Buffer[]) => Work,
 ): Work<number> {
-  const scans = listFiles(parts.files, folder).map((path) => new FileScan(parts, path));
+  const scans = listFiles(parts.files, folders.records).map((path) => new FileScan(parts, path));
   for (const scan of scans) yield* scan.begin();
   const waiting = scans.filter(({ head }) => head !== undefined).sort(byOffset);
   const isUnreadable = ({ hasSkipped, head }: FileScan): boolean => hasSkipped && !head;
-  let lostFrom = scans.slice(0, -1).some(isUnreadable) ? 0 : Infinity;
+  let lostFrom = scans.slice(0, -1).some(isUnreadable) ? 0 : findEmptied(parts, folders, waiting);
   const lacksEnd = scans.slice(-1).some(isUnreadable);
   let open: FileScan[] = [];
   let run: Buffer[] = [];
@@ -52,6 +53,25 @@ export function* salvage(
   }
   yield* write(run);
   return lacksEnd ? Math.min(lostFrom, end) : lostFrom;
+}
+
+/**
+ * The first queue offset of the files that were removed or zeroed; infinite if there is none. A unit
+ * is written only after its record, so a unit without a file of records shows the loss. That does not
+ * hold while RocketMQ replaces the files.
+ */
+function findEmptied(parts: PairsParts, folders: PairFolders, found: readonly FileScan[]): number {
+  const namesIn = (folder: string) => parts.files.disk.list(folder).map(({ name }) => name);
+  const names = namesIn(folders.units);
+  const isReplacing = names.concat(namesIn(folders.records)).some((name) => !FILE_NAME.test(name));
+  if (isReplacing) return Infinity;
+  const starts = new Set(found.map(({ start }) => start));
+  const bytes = Buffer.alloc(UNIT_BYTES);
+  const unit = Object.assign(new UnitView(), { view: viewOf(bytes) });
+  for (const name of names.filter((one) => !starts.has(Number(one)))) {
+    if (tryRead(parts, `${folders.units}/${name}`, bytes, 0) && unit.isWritten) return unit.first;
+  }
+  return Infinity;
 }
 
 function firstOffsetOf([scan]: readonly FileScan[]): number {
@@ -78,9 +98,9 @@ class FileScan {
   head: Buffer | undefined;
   /** Whether the last step has passed bytes that may have been records. */
   hasSkipped = false;
+  readonly start: number;
   readonly #parts: PairsParts;
   readonly #path: string;
-  readonly #start: number;
   readonly #bytes: number;
   readonly #record = new KeptRecord();
   #position = 0;
@@ -90,7 +110,7 @@ class FileScan {
   constructor(parts: PairsParts, path: string) {
     this.#parts = parts;
     this.#path = path;
-    this.#start = Number.parseInt(path.slice(path.lastIndexOf('/') + 1), 10);
+    this.start = Number.parseInt(path.slice(path.lastIndexOf('/') + 1), 10);
     this.#bytes = parts.files.open(path).size();
   }
 
@@ -122,7 +142,7 @@ class FileScan {
 
   *#take(size: number, expected: number): Work<boolean> {
     if (this.#ahead.length < size) yield* this.#load(size + RUN.bytes);
-    if (!this.#record.readsAt(this.#ahead, this.#start + this.#position)) return false;
+    if (!this.#record.readsAt(this.#ahead, this.start + this.#position)) return false;
     this.hasSkipped ||= this.#position > expected;
     this.head = this.#ahead.subarray(0, size);
     this.#skip(size);

@@ -221,6 +221,18 @@ test('messages are found by key and by log offset', async () => {
   });
 });
 
+test('newer messages of a topic with the same hash do not hide a key', async () => {
+  await withBroker([], async ({ ask }) => {
+    const properties = 'KEYS\u0001key\u0002';
+    for (const [index, topic] of ['Aa', 'Aa', 'Aa', 'BB', 'BB', 'BB'].entries()) {
+      await ask('SEND_MESSAGE', sendHeader({ topic, properties }), Buffer.from(`${index}`));
+    }
+    const times = { beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
+    const { body } = await ask('QUERY_MESSAGE', { topic: 'Aa', key: 'key', maxNum: 2, ...times });
+    expect([...decodeRecords(body)].map((record) => record.body.toString())).toEqual(['1', '2']);
+  });
+});
+
 test('the entries of a queue are returned with the subscription of a group', async () => {
   await withBroker([], async ({ ask }) => {
     await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));

@@ -62,6 +62,10 @@ type InLog = ReturnType<typeof readNewest>;
 /** Maximum size of an answer, below the limit of a frame. */
 const ANSWER_BYTES_MAX = 8_388_608;
 const TAG_SEARCHES_MAX = 8;
+/** How many messages of other topics with the same hash a search by key reads past. */
+const OTHERS_MAX = 1024;
+/** A search ends when it has read this much of them. */
+const OTHER_BYTES_MAX = 32 * ANSWER_BYTES_MAX;
 const HOUR_MS = 3_600_000;
 const NOT_FOUND = 'can not find message, maybe time range not correct';
 
@@ -84,7 +88,7 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const [isTag, isUnique] = [type === INDEX_TYPE.tag, type === INDEX_TYPE.id];
       const tagged = isTag ? await findByTag(query) : undefined;
       const inLog = await store.whenLoaded(() =>
-        readNewest(store, header.topic, tagged?.offsets ?? store.keys.find(query)),
+        tagged ? readNewest(store, query.topic, tagged.offsets) : findByKey(store, query),
       );
       const { isCut, records } = tagged?.isCut
         ? { records: inLog.records, isCut: true }
@@ -169,15 +173,33 @@ function hasId({ properties }: DecodedRecord, messageId: string): boolean {
   return (parseProperties(properties).get(PROPERTY.UNIQUE_KEY) ?? messageId) === messageId;
 }
 
+/** If messages of other topics have taken places among the hits, it asks the index for more. */
+function findByKey(store: SearchParts['store'], query: KeyQuery): InLog {
+  const { hitsMax, topic } = query;
+  const offsets = store.keys.find(query);
+  const found = readNewest(store, topic, offsets);
+  if (found.isFull || offsets.length < hitsMax || found.records.length === hitsMax) return found;
+  const more = store.keys.find({ ...query, hitsMax: hitsMax + OTHERS_MAX });
+  return readNewest(store, topic, more, hitsMax);
+}
+
 /**
  * As many as fit into an answer, the newest first. The index knows only hashes, so it also finds
  * messages of topics that the client may not read.
  */
-function readNewest(store: SearchParts['store'], topic: string, offsets: readonly number[]) {
+function readNewest(
+  store: SearchParts['store'],
+  topic: string,
+  offsets: readonly number[],
+  recordsMax = offsets.length,
+) {
   const records: Buffer[] = [];
-  let bytes = 0;
+  let [bytes, readBytes] = [0, 0];
   store.readEach(offsets.toReversed(), (offset) => {
-    const record = bytes > ANSWER_BYTES_MAX ? undefined : findMessage(store, offset);
+    const hasEnough = bytes > ANSWER_BYTES_MAX || records.length === recordsMax;
+    if (hasEnough || readBytes - bytes > OTHER_BYTES_MAX) return;
+    const record = findMessage(store, offset);
+    readBytes += record?.length ?? 0;
     if (record === undefined || decodeAny(record)?.topic !== topic) return;
     bytes += record.length;
     if (bytes <= ANSWER_BYTES_MAX || records.length === 0) records.push(record);

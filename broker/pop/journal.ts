@@ -14,7 +14,7 @@ import {
   REVIVE_GROUP,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { assert, ITEMS_PER_SLICE, inParts, type Slices, visitInSlices } from '../../runtime/mod.ts';
+import { assert, inParts, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import { decodeOwn, ownRecord } from '../journal/own-records.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
@@ -169,21 +169,22 @@ export class Journal {
     this.#neededAfterRewrite = store.appendedEnd;
     const nowMs = clock.wallMs();
     const rest: Item[] = [];
-    let visited = 0;
-    for (const queue of this.#state.queues()) {
-      if (!this.#state.prune(queue, nowMs)) {
-        this.keepInflight(queue);
-        rest.push(queue);
-        for (const checkpoint of queue.checkpoints.values()) rest.push(checkpoint);
-      }
-      visited += 1 + queue.checkpoints.size;
-      if (visited < ITEMS_PER_SLICE) continue;
-      visited = 0;
-      yield 'pause';
-    }
+    yield* visitInSlices(this.#visitAll(nowMs), (item) => {
+      if (item !== undefined) rest.push(item);
+    });
     this.#rewrite = { rest, from };
     this.#noteRewrite(rest.length);
     schedule();
+  }
+
+  /** Each queue, then its checkpoints. A queue that is no longer needed is removed, and is undefined. */
+  *#visitAll(nowMs: number): Generator<Item | undefined> {
+    for (const queue of this.#state.queues()) {
+      const isPruned = this.#state.prune(queue, nowMs);
+      if (!isPruned) this.keepInflight(queue);
+      yield isPruned ? undefined : queue;
+      yield* queue.checkpoints.values();
+    }
   }
 
   #keep(logOffset: number): void {

@@ -1,7 +1,7 @@
 /** With many POP queues, each step of the event loop works on a part of them, and misses none. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP, TIMER_TOPIC } from '../../protocol/mod.ts';
-import { assert, DiskError, endOfTurn } from '../../runtime/mod.ts';
+import { assert, DiskError, endOfTurn, ITEMS_PER_SLICE } from '../../runtime/mod.ts';
 import { type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
 import { findLastRecord, isJournalExported, Journal, journalQueue } from './journal.ts';
 import { PopService } from './pop-service.ts';
@@ -166,6 +166,27 @@ test('the state is listed for a rewrite in slices, and a new master finds all of
     await promote(world);
     expect(pop.state?.openCount).toBe(GROUPS.length);
     expect(new Set(await popAll())).toEqual(new Set('b'));
+  }));
+
+test('the checkpoints of one queue are listed for a rewrite in slices', () =>
+  withPop([], async ({ broker, popClient, send, wait }) => {
+    const count = 3 * ITEMS_PER_SLICE;
+    await send('m'.repeat(count));
+    for (let at = 0; at < count; at++) {
+      await popClient.texts({ maxMsgNums: 1, invisibleTime: HOUR_MS });
+    }
+    const shorten = Reflect.get(Journal.prototype, 'shorten');
+    let pauses = 0;
+    vi.spyOn(Journal.prototype, 'shorten').mockImplementation(function* (this: Journal) {
+      for (const pause of shorten.call(this)) {
+        pauses++;
+        yield pause;
+      }
+    });
+    await wait(REWRITE_MS + 5000);
+    expect(pauses).toBe(3);
+    expect(findLastRecord(broker.store)?.from).toBeGreaterThan(0);
+    expect(await popClient.texts({ maxMsgNums: 1 })).toEqual([]);
   }));
 
 test('a rewrite that cannot read a queue frees no message in flight', () =>

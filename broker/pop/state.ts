@@ -68,7 +68,7 @@ export class GroupQueue {
     return this.checkpoints.get(keyOf(startOffset, popMs));
   }
 
-  /** The lowest offset that is in flight; infinite if there is none. */
+  /** The lowest offset that is in flight; infinite if there is none. It visits every checkpoint. */
   get oldestOffset(): number {
     let oldest = Math.min(...(this.lock === undefined ? [] : unackedOf(this.lock)));
     for (const { offsets, acked } of this.checkpoints.values()) {

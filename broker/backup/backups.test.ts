@@ -171,6 +171,23 @@ test('an interrupted backup does not count, and the next one uses its parts', as
   expect(await world.bodiesOf(copy)).toEqual([...first, ...second]);
 });
 
+test('attempts that the bucket refuses share one snapshot', async () => {
+  const world = new BackupWorld();
+  const host = await world.startAlone(BACKED_UP);
+  const bodies = await fill(world, host, 'first');
+  world.bucket.refuses = (verb) => verb === 'write';
+  const logEnd = async () => Number((await world.infoOf(host)).get('commitLogMaxOffset'));
+  const askedMs = await world.askForBackup(host);
+  await world.simulation.run(3000);
+  const end = await logEnd();
+  await world.simulation.run(120_000);
+  expect(await logEnd()).toBe(end);
+  world.bucket.refuses = () => false;
+  await world.simulation.run(40_000);
+  expect(Number((await world.infoOf(host)).get('backupLastTimestamp'))).toBeGreaterThan(askedMs);
+  expect(await world.bodiesOf(await world.startAlone(world.restoring()))).toEqual(bodies);
+});
+
 test('expired files wait for their backup; if they are gone, the gap is shown', async () => {
   const world = new BackupWorld();
   const host = await world.startAlone(BACKED_UP);

@@ -1,5 +1,5 @@
 /** Connects the backups in a bucket with the store, the journal and the group. */
-import type { Bucket, BucketSettings } from '../../bucket/mod.ts';
+import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -19,7 +19,7 @@ import { LogFiles } from './log-files.ts';
 import { markLog } from './marked-log.ts';
 import { observeBackups } from './reporting.ts';
 import { ScheduledBackups, type ScheduleParts } from './scheduled-backups.ts';
-import { upload } from './upload.ts';
+import { type MarkedLog, upload } from './upload.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -42,6 +42,15 @@ interface Group {
     readonly keyIds: readonly string[];
     readonly groups: { readonly encrypting: readonly string[] };
   };
+}
+
+/** The snapshot with which a backup ends. */
+interface Mark {
+  readonly log: MarkedLog;
+  /** The keys of the passwords at that time. */
+  readonly keyIds: readonly string[];
+  /** Of the last backup at that time. */
+  readonly lastSum: string | undefined;
 }
 
 /** Undefined if the broker takes no backups. */
@@ -123,8 +132,18 @@ function takeFrom(
     const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
     return (await asked)?.snapshotEnd;
   };
+  // Failed attempts must not fill the log with snapshots, so the next one uses the same snapshot.
+  let unfinished: Mark | undefined;
+  const mark = async (lastSum: string | undefined, signal: AbortSignal): Promise<Mark> => {
+    const [former, { keyIds }] = [unfinished, users];
+    unfinished = undefined;
+    const isUsable = former?.lastSum === lastSum && former?.log.start === store.minOffset;
+    if (isUsable && former.log.isUnchanged()) return former;
+    const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
+    return { log, keyIds, lastSum };
+  };
   return async (bucket, backups, signal) => {
-    const [keyIdsBefore, last] = [users.keyIds, backups.at(-1)];
+    const last = backups.at(-1);
     const before = last ?? (await keys.findLastOfCluster(bucket, originOf(config)));
     const chooseKey = () =>
       keys.file.chooseForBackup(
@@ -133,12 +152,12 @@ function takeFrom(
       );
     // Attempts that are refused anyway must not fill the log with snapshots.
     chooseKey();
-    const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
+    const marked = await mark(last?.sum, signal);
     // The master of a new group has waited for a replica, which is the better choice now.
     if (!(await isChosen(group))) return undefined;
     const key = chooseKey();
     const passwordKeyIds = [
-      ...new Set([...keyIdsBefore, ...users.keyIds, ...keys.usedSince(last)]),
+      ...new Set([...marked.keyIds, ...users.keyIds, ...keys.usedSince(last)]),
     ];
     const files = new LogFiles({
       key,
@@ -156,6 +175,9 @@ function takeFrom(
     };
     const [origin, transfer] = [originOf(config), store.compactedTransfer];
     const named = { bucket, origin, key, passwordKeyIds, files, manifest, transfer, onWritten };
-    return upload(named, log, backups);
+    return upload(named, marked.log, backups).catch((error: unknown) => {
+      if (error instanceof BucketError) unfinished = marked;
+      throw error;
+    });
   };
 }

@@ -45,6 +45,7 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
     start: store.minOffset,
     end,
     timeMs,
+    isUnchanged: () => findSnapshotTime(store, lastRecord, end) === timeMs,
     requireUnchanged: () => void requireTime(timeMs),
     hasEndOf(backup) {
       // All snapshots end with the same record. The queue may have damage, and is slow to search.

@@ -28,7 +28,9 @@ export interface MarkedLog {
   readonly end: number;
   /** Store time of the last record. */
   readonly timeMs: number;
-  /** Throws if the log has been cut before `end` since. */
+  /** False if the log has been cut before `end` since. */
+  readonly isUnchanged: () => boolean;
+  /** Throws in that case. */
   readonly requireUnchanged: () => void;
   /** Whether the log has the snapshot with which this backup ends. That needs no key. */
   readonly hasEndOf: (backup: Backup) => boolean;

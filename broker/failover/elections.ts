@@ -17,6 +17,7 @@ import type { Elections } from '../replication/elections.ts';
 import {
   askForFacts,
   diskCounter,
+  diskOf,
   LISTED_ID,
   type Others,
   requireExpected,
@@ -65,6 +66,7 @@ export class ControllerElections implements Elections {
   #warning: string | undefined;
   /** The replicas that a name server knows. Only a master that none knows asks them. */
   #listed: readonly number[] = [];
+  #full: readonly number[] = [];
 
   constructor(replication: Replication) {
     const { epochs, store } = replication;
@@ -98,7 +100,12 @@ export class ControllerElections implements Elections {
   get peers(): Facts['peers'] {
     return this.quorum.electable
       .filter((id) => id !== this.#replication.ownId)
-      .map((id) => ({ id, isListed: this.#listed.includes(id), isPreferred: false }));
+      .map((id) => ({
+        id,
+        isListed: this.#listed.includes(id),
+        isFull: this.#full.includes(id),
+        isPreferred: false,
+      }));
   }
 
   start(): void {
@@ -111,6 +118,7 @@ export class ControllerElections implements Elections {
       }
     });
     every(LISTING_MS, () => void this.#findListed());
+    every(LISTING_MS, () => void this.#findFull());
     every(TICK_MS, () => {
       this.#replication.tick(TICK_MS);
       if (this.#replication.isLeading) this.quorum.update();
@@ -191,8 +199,9 @@ export class ControllerElections implements Elections {
       this.#replication.standBy(masterEpoch);
       return;
     }
-    if (this.#replication.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve)
+    if (this.#replication.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve) {
       return;
+    }
     // If the others could take no sends either, consumers need this broker as their master.
     void this.countDisks().then((disks) => {
       const needed = Math.max(1, this.#replication.requiredCopies);
@@ -318,6 +327,17 @@ export class ControllerElections implements Elections {
     return [...byAddress]
       .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.#replication.ownId))
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
+  }
+
+  /** A full replica asks too, so that it knows the answer when it is elected. */
+  async #findFull(): Promise<void> {
+    const members = this.#replication.store.isFull
+      ? await this.#controllers.askForMembers().catch(withoutAnswer)
+      : undefined;
+    const answers = (members?.inSyncReplicas ?? []).map(async ({ brokerAddress, brokerId }) =>
+      (await diskOf(this.#replication, brokerAddress)) === 'isFull' ? [brokerId] : [],
+    );
+    this.#full = (await Promise.all(answers)).flat();
   }
 
   async #findListed(): Promise<void> {

@@ -51,6 +51,19 @@ test.each([
   expect(await group.send('orders')).toBe(20);
 });
 
+test('full brokers do not hand over to each other, but to the first that has room', async () => {
+  const { group, roles, fill } = await groupWithFiles();
+  fill(95, 95, 95);
+  await group.simulation.run(30_000);
+  const { masterEpoch, masterId } = group.state ?? {};
+  await group.simulation.run(40_000);
+  expect(group.state).toMatchObject({ masterEpoch, masterId });
+  const roomy = roles.findLast((host) => group.idOf(host) !== masterId) as Host;
+  fill(...roles.map((host) => (host === roomy ? 1 : 95)));
+  await group.simulation.run(20_000);
+  expect(group.state?.masterId).toBe(group.idOf(roomy));
+});
+
 test('a full master removes files early only if a send can be copied', async () => {
   const { group, roles, starts, fill } = await groupWithFiles();
   const [, first, second] = roles;

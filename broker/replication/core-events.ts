@@ -23,6 +23,8 @@ export interface Peer {
   readonly id: number;
   /** Whether a name server knows it. */
   readonly isListed: boolean;
+  /** Whether its disk is full. Known only while the disk of this broker is full. */
+  readonly isFull?: boolean;
   /** Whether the settings want it as the master rather than this broker. */
   readonly isPreferred: boolean;
 }

@@ -300,7 +300,10 @@ export class ReplicaCore {
     const { isListed, nowMs, ownId } = facts;
     // In the order of the ids, so that two full brokers do not keep the role between them.
     const placeOf = (id: number): number => (id > ownId ? id : id + 2 ** 32);
-    const candidates = this.#findCandidates(facts, placeOf);
+    // A full broker would only hand the role on. But one that feeds needs any successor.
+    const candidates = this.#findCandidates(facts, placeOf).filter(
+      ({ isFull }) => isFull !== true || this.isFeeding,
+    );
     const [next] = candidates;
     // If no replica is listed either, clients still have their routes, and could learn no new one.
     const isUnlisted = !isListed && next?.isListed === true;

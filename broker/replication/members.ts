@@ -85,7 +85,7 @@ export function diskCounter(group: Group, find = group.findOthers) {
 }
 
 /** The part of this log that the other broker has removed, or not copied yet, counts as used. */
-async function diskOf({ client, store }: Group, address: string) {
+export async function diskOf({ client, store }: Group, address: string) {
   const facts = await askForFacts(client, address);
   if (facts === undefined) return 'away';
   const start = Math.max(Number(facts.get('commitLogMinOffset')), store.minOffset);

@@ -173,6 +173,16 @@ test('tags with the same hash are told apart', () =>
     ).toEqual(['Aa#1', 'C#1']);
   }));
 
+test('a retry is delivered after its tag has left the filter', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const withTag = (expression: string) => receive(client, { filterExpression: { expression } });
+    await send(client, message('a', { tag: 'old' }));
+    expect(deliveries(await withTag('old'))).toEqual(['a#1']);
+    await send(client, message('b', { tag: 'old' }));
+    await cluster.sleep(60_000);
+    expect(deliveries(await withTag('new'))).toEqual(['a#2']);
+  }));
+
 test.each([false, true])(
   'a push consumer keeps a message for minutes, and its first handle still works (FIFO: %s)',
   (consumeMessageOrderly) =>

@@ -9,6 +9,7 @@ import {
   CLIENT_ID,
   type Command,
   isDeadLetterTopic,
+  javaHash,
   PROPERTY,
   responseCodes,
   SYS_FLAG,
@@ -319,18 +320,26 @@ function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig):
 function settleUnwanted(
   { settlement }: ConsumerParts,
   { context, filter, topic }: Receive,
-  { properties, receipt }: Popped,
+  popped: Popped,
   isExhausted: boolean,
 ): Promise<unknown> | undefined {
-  // The broker has compared only the hash of the tag.
-  if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? '')) {
-    return settlement.ack(receipt);
-  }
+  const { receipt } = popped;
+  if (!passesTags(filter, popped)) return settlement.ack(receipt);
   // A dead letter keeps the count of the group that gave it up.
   if (isExhausted && !isDeadLetterTopic(topic)) {
     return settlement.deadLetter(receipt);
   }
   return context.call.isOpen ? undefined : settlement.changeInvisibleTime(receipt, 0, true);
+}
+
+/**
+ * The broker has compared only the hash of the tag. A retry has passed the filter of an earlier
+ * receive, so it is delivered even if the filter has changed since.
+ */
+function passesTags({ tags }: Filter, { properties, receipt }: Popped): boolean {
+  const tag = properties.get(PROPERTY.TAGS) ?? '';
+  if (tags.length === 0 || tags.includes(tag)) return true;
+  return receipt.handle.retry !== 0 && !tags.some((one) => javaHash(one) === javaHash(tag));
 }
 
 async function deliver(

@@ -47,6 +47,8 @@ export interface RemotingClientOptions {
   readonly onConnected?: (address: string) => void;
   /** Shared with other clients. */
   readonly sharedLimits?: SharedLimits;
+  /** With `sharedLimits`: each kind of client has a share of the connections. */
+  readonly kind?: string;
   /** With `sharedLimits`: while it returns false, large answers stay unread. */
   readonly mayRead?: (frameBytes: number) => boolean;
   /** Connects by TLS. */
@@ -277,7 +279,8 @@ export class RemotingClient implements AsyncDisposable {
   }
 
   #dialInTurn(key: string): Promise<ClientConnection> {
-    const limited = this.#options.sharedLimits?.dial(key, () => this.#dial(key));
+    const { kind, sharedLimits } = this.#options;
+    const limited = sharedLimits?.dial(key, () => this.#dial(key), kind);
     return (limited ?? this.#dial(key)).finally(() => this.#dialling.delete(key));
   }
 

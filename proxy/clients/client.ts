@@ -60,6 +60,7 @@ export class Client {
 
   get remoting(): RemotingClient {
     return (this.#remoting ??= this.#cluster.newRemotingOfClient({
+      kind: 'grpc',
       mayRead: (bytes) => this.#cluster.largeTopics.mayFetch(bytes, this.receives.values()),
       onRequest: (command, connection) =>
         this.commands.serve(command, connection, this.#cluster.internalErrors),

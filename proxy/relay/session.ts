@@ -47,6 +47,7 @@ export class Session {
     this.#internalErrors = cluster.internalErrors;
     this.#client = client;
     this.#remoting = cluster.newRemotingOfClient({
+      kind: 'remoting',
       mayRead: () => client.waitingBytes <= UNSENT_BYTES_MAX,
       onRequest: (command, broker) => this.#askClient(command, broker),
       // The client does not notice a new master, which must know it before its first pull.

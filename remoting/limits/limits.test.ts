@@ -199,6 +199,22 @@ test('at a shared limit an idle connection makes room, and one with a call does 
     expect([(await second.call(at, { code })).code, first.connected]).toEqual([0, []]);
   }));
 
+test('a kind of client gets a quarter of the shared connections, although another holds all', () =>
+  simulated(1, async (runtime) => {
+    const slow = { GET_BROKER_CLUSTER_INFO: () => sleep(runtime.clock, 1000).then(() => ({})) };
+    const { address } = await listen(runtime, { handlers: slow });
+    const at = formatAddress({ ...address, host: '127.0.0.1' });
+    const limits = { connectionsMax: 8, bufferBytesMax: MiB, noteRefusal() {} };
+    const sharedLimits = new SharedLimits({ ...runtime, ...limits });
+    const calls: Promise<unknown>[] = [];
+    for (const kind of 'aaaaaaaabbba') {
+      const call = new RemotingClient(runtime, { sharedLimits, kind }).call(at, { code });
+      calls.push(call.then(() => kind).catch(() => '-'));
+      await sleep(runtime.clock, 20);
+    }
+    expect((await Promise.all(calls)).join('')).toBe('--aaaaaabb--');
+  }));
+
 test('clients that share a budget get large answers one after another', () =>
   simulated(1, async (runtime) => {
     const large = { GET_BROKER_CLUSTER_INFO: () => ({ body: Buffer.alloc(MiB) }) };

@@ -11,11 +11,16 @@ export interface SharedLimitsParts {
   readonly noteRefusal: NoteRefusal;
 }
 
+/** The share of the connections that each kind of client gets, even if others have taken all. */
+const OWN_RATIO = 1 / 4;
+
 export class SharedLimits {
   readonly budget: MemoryBudget;
   readonly #parts: SharedLimitsParts;
-  /** The oldest first. */
-  readonly #open = new Set<Channel>();
+  /** The kind of client of each connection, the oldest first. */
+  readonly #open = new Map<Channel, string>();
+  /** Open connections and those being made, by kind of client. */
+  readonly #counts = new Map<string, number>();
   #dialling = 0;
 
   constructor(parts: SharedLimitsParts) {
@@ -23,29 +28,50 @@ export class SharedLimits {
     this.budget = new MemoryBudget(parts.clock, parts.bufferBytesMax);
   }
 
-  /** At the limit, a connection without calls makes room. Rejects with a `NetworkError` if none can. */
-  async dial<C extends Channel>(address: string, connect: () => Promise<C>): Promise<C> {
-    if (this.#open.size + this.#dialling >= this.#parts.connectionsMax) this.#makeRoom(address);
+  /**
+   * At the limit, a connection without calls makes room. If there is none, and this `kind` of client
+   * has less than its share, one of another kind does. Otherwise it rejects with a `NetworkError`.
+   */
+  async dial<C extends Channel>(address: string, connect: () => Promise<C>, kind = ''): Promise<C> {
+    const isFull = this.#open.size + this.#dialling >= this.#parts.connectionsMax;
+    if (isFull) this.#makeRoom(address, kind);
     this.#dialling++;
+    this.#count(kind, 1);
     try {
       const connection = await connect();
-      this.#open.add(connection);
-      connection.onClose(() => this.#open.delete(connection));
+      this.#open.set(connection, kind);
+      this.#count(kind, 1);
+      connection.onClose(() => this.#forget(connection));
       return connection;
     } finally {
       this.#dialling--;
+      this.#count(kind, -1);
     }
   }
 
-  #makeRoom(address: string): void {
+  #makeRoom(address: string, kind: string): void {
     const { connectionsMax, noteRefusal } = this.#parts;
     noteRefusal('brokerConnections', { address, allowed: connectionsMax });
-    const idle = findFirst(this.#open.values(), ({ hasCalls }) => !hasCalls);
-    if (idle === undefined) {
+    const lacksShare = (this.#counts.get(kind) ?? 0) + 1 <= connectionsMax * OWN_RATIO;
+    const [closed] =
+      findFirst(this.#open, ([{ hasCalls }]) => !hasCalls) ??
+      findFirst(this.#open, ([, other]) => lacksShare && other !== kind) ??
+      [];
+    if (closed === undefined) {
       const reason = `this process makes at most ${connectionsMax} connections; raise its limit of open files, or with TLS its memory`;
       throw new NetworkError('Other', `Cannot connect to ${address}: ${reason}`);
     }
-    this.#open.delete(idle);
-    idle.close();
+    this.#forget(closed);
+    closed.close();
+  }
+
+  #forget(connection: Channel): void {
+    const kind = this.#open.get(connection);
+    if (kind !== undefined) this.#count(kind, -1);
+    this.#open.delete(connection);
+  }
+
+  #count(kind: string, change: number): void {
+    this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + change);
   }
 }

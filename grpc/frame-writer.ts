@@ -4,10 +4,13 @@
  * Only one write is under way at a time. Meanwhile frames go into a second buffer, so a slow peer
  * holds two buffers, not one for each turn. Much output is written in parts during the turn, so the
  * buffers stay small, and only a connection with unsent bytes has a large one.
+ *
+ * While a write is under way, the budget counts both buffers. It may end a connection that stalls.
  */
 import type { Clock, Connection } from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
 import { FLAG, FRAME, FRAME_HEAD_BYTES, MESSAGE_HEAD_BYTES, PAYLOAD_BYTES_MAX } from './frames.ts';
+import type { Holder, OutputBudget } from './output-budget.ts';
 
 /** Messages beyond this wait in the queues of their streams, where a budget counts them. */
 export const WRITE_BYTES = 64 * 1024;
@@ -26,28 +29,32 @@ export interface WriterParts {
   readonly clock: Clock;
   /** Large buffers that all connections share. */
   readonly freeBuffers: Buffer[];
+  readonly outputBudget: OutputBudget;
 }
 
-export class FrameWriter {
+export class FrameWriter implements Holder {
   /** HPACK requires that the next header block confirms a smaller table. */
   mustSendTableSize = false;
 
   readonly #connection: Connection;
   readonly #clock: Clock;
   readonly #freeBuffers: Buffer[];
+  readonly #budget: OutputBudget;
   readonly #onRoom: () => void;
   #buffer = NO_BYTES;
   #other = NO_BYTES;
   #end = 0;
   #lentBytes = 0;
+  #countedBytes = 0;
   #earlyWrites = 0;
   #isFlushPlanned = false;
 
   /** `onRoom` is called whenever a write has been sent. */
-  constructor(connection: Connection, { clock, freeBuffers }: WriterParts, onRoom: () => void) {
-    this.#freeBuffers = freeBuffers;
+  constructor(connection: Connection, parts: WriterParts, onRoom: () => void) {
+    this.#freeBuffers = parts.freeBuffers;
+    this.#budget = parts.outputBudget;
     this.#connection = connection;
-    this.#clock = clock;
+    this.#clock = parts.clock;
     this.#onRoom = onRoom;
   }
 
@@ -113,8 +120,16 @@ export class FrameWriter {
   onDrain(): void {
     this.#lentBytes = 0;
     this.#other = this.#keep(this.#other);
+    this.#count(0);
     if (this.#end > 0) this.#write();
+    this.#countBuffers();
     this.#onRoom();
+  }
+
+  evict(): void {
+    this.#count(0);
+    // The caller may be writing a response of this connection.
+    this.#clock.endOfTurn(() => this.#connection.destroy());
   }
 
   /** Frees the buffers that are not in use. */
@@ -133,16 +148,32 @@ export class FrameWriter {
   discard(): void {
     this.#end = 0;
     this.#lentBytes = 0;
+    this.#count(0);
     this.trim();
   }
 
   readonly #flush = (): void => {
     this.#isFlushPlanned = false;
     this.#earlyWrites = 0;
-    if (this.#end === 0 || this.#lentBytes > 0) return;
-    this.#write();
-    this.#onRoom();
+    const mayWrite = this.#end > 0 && this.#lentBytes === 0;
+    if (mayWrite) this.#write();
+    this.#countBuffers();
+    if (mayWrite) this.#onRoom();
   };
+
+  #countBuffers(): void {
+    if (this.#lentBytes === 0) return;
+    this.#count(this.#buffer.length + this.#other.length);
+    while (this.#budget.freeBytes < 0 && this.#budget.evictStalled(this));
+  }
+
+  #count(bytes: number): void {
+    if (bytes === this.#countedBytes) return;
+    if (bytes === 0) this.#budget.forget(this);
+    else if (this.#countedBytes === 0) this.#budget.noteProgress(this);
+    this.#budget.freeBytes -= bytes - this.#countedBytes;
+    this.#countedBytes = bytes;
+  }
 
   #write(): void {
     const buffer = this.#buffer;

@@ -1,17 +1,21 @@
-/** The memory for the queued responses of all connections, and the streams that hold it. */
+/** The memory for the unsent responses of all connections, and the streams and writers that hold it. */
 import { type Clock, findFirst } from '../runtime/mod.ts';
 import type { Budget } from './byte-queue.ts';
-import type { Stream } from './stream.ts';
 
-/** A stream that has sent nothing for this long loses its memory when another one needs it. */
+export interface Holder {
+  /** Gives its memory back, and calls `forget`. */
+  evict(): void;
+}
+
+/** A holder that has sent nothing for this long loses its memory when another one needs it. */
 const STALL_MS = 1000;
 
 export class OutputBudget implements Budget {
   freeBytes: number;
   readonly #clock: Clock;
   readonly #totalBytes: number;
-  /** When each stream with a queue last made progress, the earliest first. */
-  readonly #progressMs = new Map<Stream, number>();
+  /** When each holder last made progress, the earliest first. */
+  readonly #progressMs = new Map<Holder, number>();
 
   constructor(clock: Clock, freeBytes: number) {
     this.#clock = clock;
@@ -19,17 +23,17 @@ export class OutputBudget implements Budget {
     this.#totalBytes = freeBytes;
   }
 
-  noteProgress(stream: Stream): void {
-    this.#progressMs.delete(stream);
-    this.#progressMs.set(stream, this.#clock.monotonicMs());
+  noteProgress(holder: Holder): void {
+    this.#progressMs.delete(holder);
+    this.#progressMs.set(holder, this.#clock.monotonicMs());
   }
 
-  forget(stream: Stream): void {
-    this.#progressMs.delete(stream);
+  forget(holder: Holder): void {
+    this.#progressMs.delete(holder);
   }
 
   /**
-   * Ends stalled streams until a response of this size may be queued. False if that is not enough.
+   * Ends stalled holders until a response of this size may be queued. False if that is not enough.
    * A larger one must leave more free, so that slow readers of large responses delay no smaller ones.
    */
   makeRoom(bytes: number): boolean {
@@ -38,11 +42,11 @@ export class OutputBudget implements Budget {
     return true;
   }
 
-  /** Ends the stream that has stalled for the longest time. False if there is none but `needy`. */
-  evictStalled(needy?: Stream): boolean {
-    const [stream, progressMs = 0] = findFirst(this.#progressMs, ([one]) => one !== needy) ?? [];
-    if (stream === undefined || this.#clock.monotonicMs() - progressMs < STALL_MS) return false;
-    stream.evict();
+  /** Ends the holder that has stalled for the longest time. False if there is none but `needy`. */
+  evictStalled(needy?: Holder): boolean {
+    const [holder, progressMs = 0] = findFirst(this.#progressMs, ([one]) => one !== needy) ?? [];
+    if (holder === undefined || this.#clock.monotonicMs() - progressMs < STALL_MS) return false;
+    holder.evict();
     return true;
   }
 }

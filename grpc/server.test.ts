@@ -256,6 +256,20 @@ describe('bounds', () => {
       expect(await stalled.exchange()).toContain('1 reset 11');
     }));
 
+  test('peers that do not read are disconnected when their small responses exceed the budget', () =>
+    serve({ budgetBytes: 250_000 }, async (reader, { server }, clock) => {
+      const stalled: RawClient[] = [];
+      for (let count = 0; count < 5; count++) {
+        const client = await RawClient.open(clock, server);
+        client.isReading = false;
+        await client.exchange(unary(1, '/t/Fill', '60000'));
+        await sleep(clock, 1100);
+        stalled.push(client);
+      }
+      expect(stalled.map(({ isClosed }) => isClosed)).toEqual([true, true, false, false, false]);
+      expect(await reader.exchange(unary(1, '/t/Fill', '60000'))).toContain('1 status 0');
+    }));
+
   test('a peer that pings without reading is paused, and gets every answer later', () =>
     serve({}, async (client) => {
       client.isReading = false;

@@ -36,6 +36,10 @@ class FakeBroker implements HostedBroker {
   async start(parts: number): Promise<void> {
     this.parts = parts;
     await this.#world.sleep(STEP_MS);
+    if (this.facts.identity.brokerName === 'stuck') {
+      this.blockedIn = 'loop';
+      throw (await this.ended) as Error;
+    }
     if (this.#world.broken.has(this.facts.identity.brokerName)) throw this.fail();
     this.state = 'running';
   }
@@ -90,10 +94,10 @@ class World {
     const host = { name: 'box', address: 'box', homeFolder: '/data', environment: {} };
     const { config, given } = loadConfig(containerSchema, { host, assignments });
     const openBroker = async (file: string): Promise<HostedBroker> => {
-      await this.sleep(1);
       if (file === 'secrets') loadConfig(containerSchema, { host, assignments: ['password=x'] });
       const broker = new FakeBroker(this, this.renamed.get(file) ?? file);
       this.brokers.push(broker);
+      await this.sleep(1);
       return broker;
     };
     return startContainer(this.runtime, config, { given, openBroker });
@@ -266,6 +270,27 @@ test.each(['loop', 'system'] as const)(
       expect(world.brokers[2]?.state).toBe('ended');
     }),
 );
+
+test('a broker that is blocked in its first start holds up neither later changes nor its removal', () =>
+  inWorld(async (world) => {
+    await world.start();
+    world.add('stuck').catch(() => undefined);
+    expect((await world.add('a')).code).toBe(0);
+    expect((await world.remove('stuck')).code).toBe(0);
+    expect(world.brokers.map(({ state }) => state)).toEqual(['ended', 'running']);
+  }));
+
+test('a broker that is blocked in its first start does not hold up the stop of the others', () =>
+  inWorld(async (world) => {
+    const container = await world.start('brokerConfigPaths=a');
+    world.add('stuck').catch(() => undefined);
+    await world.sleep(1000);
+    const closed = container.close();
+    await world.sleep(10_000);
+    expect(world.running).toEqual([]);
+    await closed;
+    expect(world.brokers.map(({ state }) => state)).toEqual(['ended', 'ended']);
+  }));
 
 test('no two brokers have their log in one folder', () =>
   inWorld(async (world) => {

@@ -19,7 +19,7 @@ export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedB
 /** What the file of a broker says. */
 export interface BrokerFacts {
   readonly identity: BrokerIdentity;
-  /** A store cannot lock them if it may not write beside them. */
+  /** A store cannot lock them on a full disk. */
   readonly logFolders: readonly string[];
   readonly needsSignatures: boolean;
 }

@@ -1,6 +1,7 @@
 /**
  * The brokers of a container, by identity. Brokers are added and removed one change after the other,
- * so a broker that is added again finds its ports and its store free.
+ * so a broker that is added again finds its ports and its store free. A start has no time limit,
+ * because a recovery may be long. So the next change waits only for `CHANGE_MS_MAX`.
  */
 import { Failure } from '../protocol/mod.ts';
 import type { Clock, Log } from '../runtime/mod.ts';
@@ -16,6 +17,8 @@ import { Member } from './member.ts';
 /** Each broker has a thread and a heap. */
 const BROKERS_MAX = 64;
 const WAITING_CHANGES_MAX = 16;
+/** Longer than a stop may take. */
+const CHANGE_MS_MAX = 70_000;
 
 export interface MembersParts {
   readonly clock: Clock;
@@ -70,8 +73,7 @@ export class Members {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#lastChange;
-    await Promise.all(this.all.map((member) => this.#drop(member)));
+    await Promise.all([this.#lastChange, ...this.all.map((member) => this.#drop(member))]);
   }
 
   #change(run: () => Promise<void>): Promise<void> {
@@ -80,9 +82,15 @@ export class Members {
       return Promise.reject(new Failure('InternalError', `Cannot change the brokers: ${why}`));
     }
     this.#waiting++;
-    const change = this.#lastChange.then(run).finally(() => this.#waiting--);
-    // The caller gets the error.
-    this.#lastChange = change.catch(() => undefined);
+    const turn = Promise.withResolvers<void>();
+    const change = this.#lastChange.then(() => {
+      const timer = this.#parts.clock.after(CHANGE_MS_MAX, turn.resolve);
+      return run().finally(() => {
+        timer.cancel();
+        turn.resolve();
+      });
+    });
+    this.#lastChange = turn.promise.then(() => this.#waiting--);
     return change;
   }
 
@@ -111,6 +119,7 @@ export class Members {
   }
 
   #whyRefused(name: string, { logFolders }: BrokerFacts): string | undefined {
+    if (this.#isClosed) return 'the container stops';
     if (this.#members.has(name)) {
       return `the container already has ${name}; expected another brokerName or brokerId`;
     }
@@ -125,6 +134,8 @@ export class Members {
 
   async #drop(member: Member): Promise<void> {
     const error = await member.close();
+    // A broker that is removed during its start is dropped by both changes.
+    if (this.#members.get(member.name) !== member) return;
     this.#members.delete(member.name);
     if (error === undefined) return;
     this.#parts.log.error('A broker has ended with an error', { broker: member.name, error });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { ConfigError } from '../config/mod.ts';
 import { DiskError } from '../runtime/mod.ts';
 import { Simulation, simulated } from '../simulation/mod.ts';
 import { KvConfig } from './kv-config.ts';
@@ -70,6 +71,8 @@ describe('KvConfig', () => {
         file.write(Buffer.from(content), 0);
         file.close();
         expect(() => KvConfig.open(disk, PATH)).toThrow(`Cannot read ${PATH} (kvConfigPath)`);
+        // `gantry up` reports this kind of error at once.
+        expect(() => KvConfig.open(disk, PATH)).toThrow(ConfigError);
         await Promise.resolve();
       }),
   );

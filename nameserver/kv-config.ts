@@ -4,6 +4,7 @@
  *
  * Invariant: a change is durable before it takes effect.
  */
+import { ConfigError } from '../config/mod.ts';
 import { Failure, type Json, parseLenient, printJson } from '../protocol/mod.ts';
 import { type Disk, readText, replaceFile } from '../runtime/mod.ts';
 
@@ -31,7 +32,8 @@ export class KvConfig {
       return new KvConfig(disk, path, tableOf(parseLenient(text)));
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      throw new Error(`Cannot read ${path} (kvConfigPath): ${reason}`, { cause: error });
+      const message = `Cannot read ${path} (kvConfigPath): ${reason}. Correct or remove the file`;
+      throw new ConfigError('name server', [{ place: 'configuration', message }]);
     }
   }
 

@@ -26,7 +26,7 @@ import type { RunUpload, UploadJob, UploadOutcome } from './upload-job.ts';
 export const PACK_PAGES = 512;
 /** The share of the free room that the sort may take. */
 const SORT_SHARE = 0.25;
-/** Full brokers hand their role over every ten seconds, which ends an upload. */
+/** A full broker may soon hand its role over, which ends an upload. */
 const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
 /** Uploads give way to clients until files have waited this long, or take this share of the free room. */
 const PATIENCE_MS = 120_000;

@@ -63,6 +63,8 @@ export interface LeavingPlan {
   readonly released: readonly string[];
   /** Broker groups from which it was removed. */
   readonly removed: readonly string[];
+  /** Whether a topic with `Retain` is still closed somewhere, because it had `Delete` before. */
+  readonly isReopening?: true;
 }
 
 interface Step {
@@ -77,9 +79,11 @@ export function planLeaving(facts: LeavingFacts): LeavingPlan {
   const steps = facts.brokers.map((broker) => [broker, stepOf(broker, facts)] as const);
   const ended = (how: Step['end']): string[] =>
     steps.filter(([, { end }]) => end === how).map(([{ group }]) => group);
+  const status = steps.flatMap(([, { left }]) => left ?? []);
   return {
     actions: steps.flatMap(([broker, step]) => actionsOf(broker, step)),
-    status: steps.flatMap(([, { left }]) => left ?? []),
+    status,
+    ...(facts.deletionPolicy === 'Retain' && status.length > 0 && { isReopening: true }),
     released: ended('released'),
     removed: ended('removed'),
   };

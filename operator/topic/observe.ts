@@ -8,6 +8,7 @@ import type { Context } from '../kube/mod.ts';
 import type { GroupPlace } from '../topics-and-groups/cluster-view.ts';
 import type { LiveEntity } from '../topics-and-groups/kind.ts';
 import type { BrokerView, Seen } from '../topics-and-groups/observe.ts';
+import { DELETION_WAIT_MS } from '../topics-and-groups/removal.ts';
 import { whyForeign } from '../topics-and-groups/scope.ts';
 import { type LeavingBroker, type LeavingPlan, NOTHING_LEFT, planLeaving } from './leaving.ts';
 import { settingsOf } from './settings.ts';
@@ -44,7 +45,7 @@ export async function observeRemovals(
   const { deletionPolicy } = topic.spec;
   return {
     shrink: planShrink({ wanted, brokers, contents, before: shrunk, nowMs, isShown }),
-    leaving: isManaging(seen)
+    leaving: isManaging(seen, deletionPolicy === 'Retain' ? DELETION_WAIT_MS : 0)
       ? planLeaving({ deletionPolicy, wanted, brokers: leavers, contents, before, nowMs, isShown })
       : { ...NOTHING_LEFT, status: before },
   };
@@ -69,12 +70,14 @@ export function listedGroups({ status }: LiveTopic): readonly string[] {
   return [...brokerStatus, ...leaving].map(({ name }) => name);
 }
 
-/** Whether the object may change anything on brokers. */
-export function isManaging({ observed, scope }: Seen<TopicSettings>): boolean {
+/** Whether the object may change anything on brokers. That ends `graceMs` after its deletion. */
+export function isManaging({ observed, scope }: Seen<TopicSettings>, graceMs = 0): boolean {
   const { cluster, olderDuplicate, deletedForMs, isManaged, isClaimed } = observed;
   if (scope.isUnknown || (observed.unusable ?? observed.awaited) !== undefined) return false;
-  const isFree = olderDuplicate === undefined && deletedForMs === undefined;
-  return isFree && isManaged && isClaimed && cluster.state === 'there';
+  const isOver = deletedForMs !== undefined && Math.max(deletedForMs, 0) >= graceMs;
+  return (
+    olderDuplicate === undefined && !isOver && isManaged && isClaimed && cluster.state === 'there'
+  );
 }
 
 function askAll(

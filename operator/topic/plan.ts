@@ -4,7 +4,7 @@
  */
 import type { StatedCondition, TopicStatus } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
-import type { EntityPlan } from '../topics-and-groups/actions.ts';
+import { type EntityPlan, isFinalizerDrop } from '../topics-and-groups/actions.ts';
 import type { BrokerView, Observed } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
 import type { LeavingPlan } from './leaving.ts';
@@ -29,14 +29,14 @@ export function planTopic(
 ): TopicPlan {
   const plan = planShrinking(observed, shrink);
   const { actions, status } = leaving;
-  if (plan.phase === 'Failed' || plan.phase === 'Deleting' || status.length === 0) {
-    return { ...plan, leaving };
-  }
+  const isEnding = plan.phase === 'Deleting' && leaving.isReopening !== true;
+  if (plan.phase === 'Failed' || isEnding || status.length === 0) return { ...plan, leaving };
   const pollMs = actions.length > 0 ? SOON_MS : CONSUMER_POLL_MS;
   return {
     ...plan,
     ...(plan.isSynced && leavingState(leaving)),
-    actions: [...plan.actions, ...actions],
+    // Without its finalizer, the object could be gone before the topic is open again.
+    actions: [...plan.actions.filter((action) => !isFinalizerDrop(action)), ...actions],
     requeueAfterMs: Math.min(pollMs, plan.requeueAfterMs ?? pollMs),
     leaving,
   };

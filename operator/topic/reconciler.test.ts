@@ -106,6 +106,21 @@ describe('a topic', () => {
     });
   });
 
+  test('whose deletion a broker refuses holds up the deletion of its namespace for five minutes', async () => {
+    world.put('Topic', { name: 'orders' }, { deletionPolicy: 'Delete' });
+    await settle();
+    vi.spyOn(world.kube.context.access, 'removeTopic').mockResolvedValue({ refused: 'too few' });
+    const namespace = { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } };
+    vi.spyOn(world.kube.context.client, 'find').mockResolvedValue(namespace as never);
+    world.kube.delete(resources.topics, 'orders');
+    await settle();
+    expect(condition('Stalled')?.message).toContain('too few');
+    world.kube.nowMs += 300_001;
+    await settle();
+    expect(world.kube.find(resources.topics, 'orders')).toBeUndefined();
+    expect(world.kube.events.at(-1)).toContain('orders-main-0, orders-main-1 may keep it');
+  });
+
   test('that exists with other settings is not touched', async () => {
     world.brokers[0]?.topics.set('orders', settings);
     world.put('Topic', { name: 'orders' });
@@ -259,6 +274,23 @@ describe('a topic whose spec no longer names a broker set', () => {
     world.kube.delete(resources.topics, 'orders');
     for (let round = 0; round < 3; round++) await settle();
     expect(onBrokers()).toEqual([undefined, undefined, undefined]);
+  });
+
+  test('is opened again before its object goes, if the policy has become Retain meanwhile', async () => {
+    world.put('Topic', { name: 'orders' }, { ...all, deletionPolicy: 'Delete' });
+    await settle();
+    world.put('Topic', { name: 'orders' }, { ...left, deletionPolicy: 'Delete' });
+    await settle();
+    Object.assign(other() ?? {}, { isSilent: true });
+    world.put('Topic', { name: 'orders' }, { ...left, deletionPolicy: 'Retain' });
+    await settle();
+    world.kube.delete(resources.topics, 'orders');
+    await settle();
+    expect(other()?.topics.get('orders')).toMatchObject({ perm: 4 });
+    Object.assign(other() ?? {}, { isSilent: false });
+    for (let round = 0; round < 2; round++) await settle();
+    expect(onBrokers()).toMatchObject([{ perm: 6 }, { perm: 6 }, { perm: 6 }]);
+    expect(world.kube.find(resources.topics, 'orders')).toBeUndefined();
   });
 
   test('is not touched on sets where the operator did not create it', async () => {

@@ -44,3 +44,7 @@ export function condition<Type extends StatedCondition['type']>(
   // The parameters ensure that the reason belongs to the type.
   return { type, status, reason, message } as StatedCondition;
 }
+
+export function isFinalizerDrop({ kind }: EntityAction<unknown>): boolean {
+  return kind === 'DropFinalizer';
+}

@@ -160,7 +160,7 @@ describe('an object that is deleted', () => {
     expect(kinds({ ...going, brokers })).toEqual(['Remove']);
     const long = { ...going, brokers, deletedForMs: 300_001 };
     expect(kinds(long)).toEqual(['Remove']);
-    expect(kinds({ ...long, isNamespaceTerminating: true })).toEqual(['DropFinalizer']);
+    expect(kinds({ ...long, isNamespaceTerminating: true })).toEqual(['Remove', 'DropFinalizer']);
     expect(kinds({ ...going, brokers, isNamespaceTerminating: true })).toEqual(['Remove']);
   });
 

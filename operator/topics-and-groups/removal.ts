@@ -2,15 +2,15 @@
  * The next steps for a topic or consumer group whose object is deleted. Pure.
  *
  * Invariants: it is deleted from brokers only if it was managed and `deletionPolicy` is `Delete`; a
- * broker that does not answer is waited for, unless the whole namespace is deleted.
+ * broker that does not answer or refuses is waited for, unless the whole namespace is deleted.
  */
 import { annotations } from '../../manifest/mod.ts';
 import { condition, type EntityAction, type EntityPlan, SOON_MS } from './actions.ts';
 import { type Observed, silentBrokers } from './observe.ts';
 
 const REMOVAL_MS = 5000;
-/** How long the deletion of a namespace waits for brokers that do not answer. */
-const UNREACHABLE_MS = 300_000;
+/** How long a deletion waits for brokers, where it may end without them. */
+export const DELETION_WAIT_MS = 300_000;
 
 export function planRemoval<Settings>(
   observed: Observed<Settings>,
@@ -27,10 +27,6 @@ export function planRemoval<Settings>(
   }
   // Without any broker group, the state of the cluster is unknown.
   const silent = brokers.length === 0 ? ['any broker group'] : silentBrokers(brokers);
-  if (silent.length > 0 && observed.isNamespaceTerminating && deletedForMs > UNREACHABLE_MS) {
-    const why = `the namespace is being deleted, and ${silent.join(', ')} did not answer for five minutes`;
-    return { ...nothing, actions: [{ kind: 'DropFinalizer', event: 'Released', why }] };
-  }
   const removals = brokers.flatMap(({ group, address, found }): EntityAction<Settings>[] =>
     address === undefined || found === undefined || found === 'none'
       ? []
@@ -40,6 +36,15 @@ export function planRemoval<Settings>(
     const why = `removed from ${brokers.length} broker groups`;
     const drop = { kind: 'DropFinalizer', event: 'Removed', why } as const;
     return { ...nothing, actions: [{ kind: 'Forget' }, drop] };
+  }
+  if (observed.isNamespaceTerminating && deletedForMs > DELETION_WAIT_MS) {
+    const holders = brokers.filter(({ found }) => found !== 'none').map(({ group }) => group);
+    const why = `the namespace has waited five minutes for its deletion, and ${holders.join(', ') || 'any broker group'} may keep it`;
+    // Brokers get a last request, because the operator may have been down until now.
+    return {
+      ...nothing,
+      actions: [...removals, { kind: 'DropFinalizer', event: 'Released', why }],
+    };
   }
   const message =
     awaited ??

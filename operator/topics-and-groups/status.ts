@@ -1,7 +1,7 @@
 /** The status fields that topics and consumer groups share, from the plan. Pure. */
 import type { StatedCondition } from '../../manifest/mod.ts';
 import { type Stall, stampConditions, timeText } from '../kube/mod.ts';
-import { condition, type EntityPlan, SOON_MS } from './actions.ts';
+import { condition, type EntityPlan, isFinalizerDrop, SOON_MS } from './actions.ts';
 import type { EntityStatus, LiveEntity } from './kind.ts';
 import type { Observed } from './observe.ts';
 import { stalled } from './plan.ts';
@@ -14,7 +14,8 @@ export function withRefusals<Settings>(
   plan: EntityPlan<Settings>,
   refusals: readonly string[],
 ): EntityPlan<Settings> {
-  if (refusals.length === 0) return plan;
+  const isGone = plan.phase === 'Deleting' && plan.actions.some(isFinalizerDrop);
+  if (refusals.length === 0 || isGone) return plan;
   const why = refusals.join('; ');
   if (plan.phase !== 'Deleting') return stalled('InvalidConfig', `a broker refused it: ${why}`);
   const message = `a broker refused to delete it: ${why}. To delete only this object, set deletionPolicy to Retain`;

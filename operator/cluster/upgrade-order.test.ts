@@ -58,6 +58,21 @@ describe('after an upgrade of the operator', () => {
     });
   });
 
+  test('a cluster whose components all name a version holds up nobody', () => {
+    const named = { version: '1.0.0' };
+    const spec = { nameServer: named, brokerSets: [named] };
+    expect(wait(cluster('b'), [cluster('a', { spec })])).toBeUndefined();
+    const withProxy = cluster('a', { spec: { ...spec, proxy: {} } });
+    const { status, ...rest } = cluster('a', { spec });
+    const withControllers = {
+      ...rest,
+      status: { ...status, components: [{ kind: 'Controller' }] },
+    };
+    for (const a of [withProxy, withControllers as unknown as LiveCluster]) {
+      expect(wait(cluster('b'), [a])?.reason).toBe('WaitsForTurn');
+    }
+  });
+
   test('none begins outside the window for upgrades', () => {
     expect(wait(cluster('a'), [], false, '02:00-06:00')).toEqual({
       reason: 'WaitsForWindow',

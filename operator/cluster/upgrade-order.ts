@@ -6,11 +6,17 @@
  */
 import { annotations, type ClusterStatus, type ReasonOf } from '../../manifest/mod.ts';
 import { type KubeObject, timeText } from '../kube/mod.ts';
+import type { Release } from './components.ts';
 import type { TemplateRollout } from './template-rollout.ts';
 import { isOpen } from './upgrade-window.ts';
 
 export interface LiveCluster extends KubeObject {
-  readonly spec?: { readonly version?: string; readonly image?: string };
+  readonly spec?: Release & {
+    readonly nameServer?: Release;
+    readonly controller?: Release;
+    readonly brokerSets?: readonly Release[];
+    readonly proxy?: Release;
+  };
   readonly status?: ClusterStatus;
 }
 
@@ -92,11 +98,16 @@ function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {
 }
 
 /**
- * Whether its spec leaves the version to the operator. That includes a cluster with its own image:
- * the version is a label of its pods, so a new version restarts them.
+ * Whether its spec leaves the version of any component to the operator. That includes a cluster with
+ * its own image: the version is a label of its pods, so a new version restarts them.
  */
 function followsOperator(cluster: LiveCluster): boolean {
-  return cluster.spec?.version === undefined && !isDeleting(cluster);
+  const { version, nameServer = {}, controller = {}, brokerSets = [], proxy } = cluster.spec ?? {};
+  // A cluster may have controllers without the block `controller`.
+  const hasControllers = cluster.status?.components?.some(({ kind }) => kind === 'Controller');
+  const blocks = [nameServer, ...brokerSets, proxy, hasControllers ? controller : undefined];
+  const isLeftOpen = blocks.some((block) => block !== undefined && block.version === undefined);
+  return version === undefined && isLeftOpen && !isDeleting(cluster);
 }
 
 function isDeleting({ metadata }: LiveCluster): boolean {

@@ -28,24 +28,33 @@ export interface ActionResults {
   readonly problem: Stalled | undefined;
 }
 
-/** Stops at the first action that the API server refuses permanently. */
+/**
+ * After the API server has refused an action permanently, the other existing components still get
+ * their changes, but nothing is created, upgraded or removed.
+ */
 export async function act(
   cluster: KubeObject,
   actions: readonly ClusterAction[],
   context: Context,
 ): Promise<ActionResults> {
   const changed: string[] = [];
+  let problem: Stalled | undefined;
   for (const action of actions) {
     context.signal.throwIfAborted();
+    if (problem !== undefined && !isPlainChange(action)) continue;
     try {
       if (await actOne(cluster, action, context)) changed.push(...namesOf(action));
     } catch (error) {
-      const problem = findApiProblem(error, action.kind);
-      if (problem === undefined) throw error;
-      return { changed, problem };
+      const refusal = findApiProblem(error, action.kind);
+      if (refusal === undefined) throw error;
+      problem ??= refusal;
     }
   }
-  return { changed, problem: undefined };
+  return { changed, problem };
+}
+
+function isPlainChange(action: ClusterAction): boolean {
+  return action.kind === 'Apply' && !action.isNew && action.upgradeTo === undefined;
 }
 
 function namesOf(action: ClusterAction): string[] {

@@ -129,6 +129,21 @@ describe('a cluster', () => {
     expect(conditionOf('Stalled')).toBeUndefined();
   });
 
+  test('changes its other components while one refuses a change, and creates none', async () => {
+    put({ brokerSets: [main] });
+    await settle();
+    await becomeReady(nameServers, 'orders');
+    await becomeReady(brokerSets, 'orders-main');
+    const error = new KubeError('a volume can only grow', { status: 422, reason: 'Invalid' });
+    world.refusal = { plural: 'nameservers', error };
+    const nameServer = { storage: { size: '2Gi' } };
+    put({ nameServer, brokerSets: [{ ...main, groups: 2 }], proxy: {} });
+    await settle();
+    expect(conditionOf('Stalled')?.message).toContain('a volume can only grow');
+    expect(world.find(brokerSets, 'orders-main')?.spec).toMatchObject({ groups: 2 });
+    expect(world.find(resources.proxies, 'orders')).toBeUndefined();
+  });
+
   test('does not touch a foreign object with a name that it needs', async () => {
     world.put({
       apiVersion: 'gantrymq.io/v1alpha1',

@@ -13,7 +13,12 @@ import {
 import { applyChild, resources, timeText } from '../kube/mod.ts';
 import { expiryMsOf, nextMounted, nextOffer, whyUnusable } from '../secrets/certificates.ts';
 import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
-import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
+import {
+  findSecret,
+  type SecretContent,
+  updateSecret,
+  updateSecretWithCopy,
+} from '../secrets/secret.ts';
 import { groupCountOf, type LiveChild } from './components.ts';
 import { notIssued, readIssuance } from './issuance.ts';
 import { ownName } from './plan.ts';
@@ -31,7 +36,7 @@ export async function keepCertificate(securing: Securing): Promise<Kept<ClusterS
   const durations = { Announcing: overlapMs, Retiring: overlapMs };
   const facts = { nowMs: context.clock.wallMs(), durations, isHealthy: areReady(children) };
   const { data, problem, waiting } = await offerOf(securing);
-  const mounted = await updateSecret(
+  const mounted = await updateSecretWithCopy(
     context,
     object,
     clusterMetadata(metadata, tlsSecret),

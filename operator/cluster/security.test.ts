@@ -16,8 +16,8 @@ beforeEach(() => {
   world = new KubeContext();
 });
 
-async function apply(spec: object): Promise<ClusterStatus | undefined> {
-  const metadata = { name: 'orders', namespace: 'shop' };
+async function apply(spec: object, annotations = {}): Promise<ClusterStatus | undefined> {
+  const metadata = { name: 'orders', namespace: 'shop', annotations };
   const head = { apiVersion: 'gantrymq.io/v1alpha1', kind: 'RocketMQCluster', metadata };
   world.put({ ...head, spec: { brokerSets: [{ name: 'main' }], ...spec } });
   await world.settle(reconciler as never, 'orders');
@@ -88,6 +88,22 @@ test('proxies get only their own identity, and follow a new password of the serv
       password: own.secretKey,
     });
   }
+});
+
+test.each([
+  ['orders-server-tls', 'gantrymq.io/replace-authority'],
+  ['orders-server-user', 'gantrymq.io/replace-password'],
+])('the deleted Secret %s comes back as it was, also in a rotation', async (name, request) => {
+  const spec = { tls: { mode: 'Enforcing' }, auth: { enabled: true } };
+  const whole = () => findSecret(world.context, { namespace: 'shop', name });
+  for (const annotations of [{}, { [request]: '1' }]) {
+    await apply(spec, annotations);
+    const before = await whole();
+    world.delete(resources.secrets, name);
+    await apply(spec, annotations);
+    expect(await whole()).toEqual(before);
+  }
+  expect((await whole())?.rotation?.step).toBe('Announcing');
 });
 
 test('a running cluster is left alone until the Secrets that it names are usable', async () => {

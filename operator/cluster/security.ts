@@ -13,7 +13,12 @@ import {
 import { applyChild, resources, sweep } from '../kube/mod.ts';
 import { nextPasswords, type PasswordFacts, passwordsIn } from '../secrets/passwords.ts';
 import { msUntilNextStep, type RotationFacts, rotationStatus } from '../secrets/rotation.ts';
-import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
+import {
+  findSecret,
+  type SecretContent,
+  updateSecret,
+  updateSecretWithCopy,
+} from '../secrets/secret.ts';
 import { tenantsOf } from '../topics-and-groups/tenancy.ts';
 import { findApiProblem } from '../workload/refusals.ts';
 import { areReady, keepCertificate } from './cluster-certificate.ts';
@@ -109,12 +114,15 @@ async function keepServerUser(
   const { serverSecret, proxySecret } = securityNames(metadata);
   const accessKey = 'gantry-servers';
   const request = metadata.annotations[annotations.replacePassword.name];
-  const present = await findSecret(context, { namespace: metadata.namespace, name: serverSecret });
-  const next = nextPasswords(present, { ...facts, username: accessKey, request });
-  const ofProxies = roleCredentials({ accessKey, secretKey: next.data['password'] ?? '' }, 'proxy');
-  const data = { username: ofProxies.accessKey, password: ofProxies.secretKey };
-  await updateSecret(context, object, clusterMetadata(metadata, proxySecret), () => ({ data }));
-  return await updateSecret(context, object, clusterMetadata(metadata, serverSecret), () => next);
+  const place = clusterMetadata(metadata, serverSecret);
+  return await updateSecretWithCopy(context, object, place, async (present) => {
+    const next = nextPasswords(present, { ...facts, username: accessKey, request });
+    const secretKey = next.data['password'] ?? '';
+    const ofProxies = roleCredentials({ accessKey, secretKey }, 'proxy');
+    const data = { username: ofProxies.accessKey, password: ofProxies.secretKey };
+    await updateSecret(context, object, clusterMetadata(metadata, proxySecret), () => ({ data }));
+    return next;
+  });
 }
 
 async function keepNetworkPolicy({

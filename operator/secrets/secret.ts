@@ -70,6 +70,23 @@ export async function updateSecret<Next extends SecretContent | undefined>(
   return wanted;
 }
 
+/**
+ * Like `updateSecret`, for a Secret whose content running servers depend on. A second Secret has a
+ * copy, so that a deleted Secret comes back as it was, also in the middle of a rotation.
+ */
+export async function updateSecretWithCopy<Next extends SecretContent | undefined>(
+  context: Reader & Pick<Context, 'events'>,
+  owner: KubeObject,
+  metadata: Desired['metadata'],
+  next: (present: SecretContent | undefined) => Next | Promise<Next>,
+): Promise<Next> {
+  const copy = { ...metadata, name: `${metadata.name}-last-known` };
+  const find = ({ namespace, name }: Key) => findSecret(context, { namespace, name });
+  const wanted = await next((await find(metadata)) ?? (await find(copy)));
+  for (const place of [metadata, copy]) await updateSecret(context, owner, place, () => wanted);
+  return wanted;
+}
+
 /** Only our own Secrets are cached. */
 async function findLive(
   { caches, client, expectations }: Reader,

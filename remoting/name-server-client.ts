@@ -5,6 +5,7 @@
 import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
 import { nameServerRequests, responseCodes } from '../protocol/mod.ts';
 import { NetworkError, type Random } from '../runtime/mod.ts';
+import { RemoteRefusal } from './remote-refusal.ts';
 import type { RemotingClient, Reply, TypedRequest, TypedRow } from './remoting-client.ts';
 
 const { TOPIC_NOT_EXIST } = responseCodes;
@@ -48,7 +49,7 @@ export class NameServerClient {
       try {
         return { index, reply: await this.#remoting.request(address, row, request) };
       } catch (error) {
-        if (!(error instanceof NetworkError)) throw error;
+        if (!(error instanceof NetworkError || isStarting(error))) throw error;
         this.#leave(index);
         if (tries === addresses.length) throw error;
       }
@@ -81,4 +82,9 @@ export class NameServerClient {
       if (header.isGuessed !== true || tries >= this.#addresses.length) return undefined;
     }
   }
+}
+
+/** With `needWaitForService`, a name server refuses routes for a while. RocketMQ has the same remark. */
+function isStarting(error: unknown): boolean {
+  return error instanceof RemoteRefusal && error.remark.includes('name server not ready');
 }

@@ -10,6 +10,8 @@ import { nameServerReconciler } from './reconciler.ts';
 const options = {
   kvConfigPath: text({ fallback: '', doc: '' }),
   enableAllTopicList: flag({ fallback: true, live: true, doc: '' }),
+  needWaitForService: flag({ fallback: false, live: true, doc: '' }),
+  waitSecondsForService: integer({ fallback: 45, min: 0, max: 3600, live: true, doc: '' }),
   scanNotActiveBrokerInterval: integer({ fallback: 5000, min: 10, max: 60_000, doc: '' }),
 };
 const schema: Schema<typeof options> = {
@@ -67,6 +69,17 @@ beforeEach(() => {
 });
 
 describe('name servers', () => {
+  test.each([
+    [{}, true],
+    [{ replicas: 1 }, false],
+    [{ config: { needWaitForService: 'true' } }, false],
+  ])('with %j wait five seconds for brokers after their start: %s', async (spec, isWaiting) => {
+    put(spec);
+    await reconcileOnce();
+    const file = JSON.stringify(kube.find(resources.configMaps, SET)?.data);
+    expect(/needWaitForService=true.*waitSecondsForService=5/.test(file)).toBe(isWaiting);
+  });
+
   test('are ready when all of them answer, and then nothing more is written', async () => {
     put();
     expect((await reconcileOnce()).phase).toBe('Creating');

@@ -78,7 +78,7 @@ const kind: WorkloadKind<
     planServers(observed, keys, {
       component,
       port: NAME_SERVER_PORT,
-      properties: nameServerProperties(observed.manifest.spec),
+      properties: propertiesOf(observed.manifest),
       othersGate: 'OtherNameServersHealthy',
       mustAnswer: 'Another',
       isRisky: isRisky(observed),
@@ -106,6 +106,19 @@ const kind: WorkloadKind<
     addresses: nameServerAddresses(facts.observed.manifest),
   }),
 };
+
+/** Brokers register with a new pod within about a second, or later if DNS is slow. */
+const WAIT_FOR_BROKERS = { needWaitForService: 'true', waitSecondsForService: '5' };
+
+/**
+ * While another name server can answer, a new pod is not ready and serves no routes until the brokers
+ * have registered. Consumers would give up the queues that an incomplete route lacks.
+ */
+function propertiesOf({ spec }: NameServer): Record<string, string> {
+  // Those who have set the flag themselves expect its default time.
+  const isWaiting = spec.replicas > 1 && spec.config['needWaitForService'] === undefined;
+  return { ...(isWaiting && WAIT_FOR_BROKERS), ...nameServerProperties(spec) };
+}
 
 /** With several name servers, clients use another one while a pod is replaced. */
 function isRisky({ manifest }: ObservedServers<NameServer>): boolean {

@@ -15367,7 +15367,7 @@ spec:
                           - pod
                       noMasterSince:
                         type: string
-                        description: Since when the controllers know no master.
+                        description: Since when the controllers allow no master to serve.
                         format: date-time
                         maxLength: 40
                       handOverSince:

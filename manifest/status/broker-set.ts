@@ -108,7 +108,9 @@ const group = block({
       { description: 'Who takes messages.' },
     ),
   ),
-  noMasterSince: Type.Optional(time({ description: 'Since when the controllers know no master.' })),
+  noMasterSince: Type.Optional(
+    time({ description: 'Since when the controllers allow no master to serve.' }),
+  ),
   handOverSince: Type.Optional(
     time({
       description: 'Since when its master is to hand over, so that its pod can be replaced.',

@@ -87,7 +87,7 @@ export const conditionTypes = {
       VolumeLost: 'No node can reach the volume of a pod; the message says what to do.',
       NodeUnreachable: 'The node of a pod has been silent for `recovery.after`.',
       UncleanElectionNeeded:
-        'A group has no master, and no running broker surely has every acknowledged message.',
+        'A group has no master that may serve, and no running broker surely has every acknowledged message.',
       HandOverFailed: 'A master has not handed over within `update.handover.timeout`.',
       Conflict: 'The topic or group exists with other settings and may not be adopted.',
       Duplicate: 'An older object names the same topic or group.',

@@ -2,6 +2,7 @@
  * Queries brokers and name servers for one broker set. A missing answer means unknown, never
  * unhealthy.
  */
+
 import {
   annotations,
   BROKER_PORT,
@@ -30,6 +31,7 @@ import {
   takesWrites,
 } from './observed.ts';
 import { type LiveBrokerSet, otherSetsOf } from './other-sets.ts';
+import { isHeldByControllers } from './replication.ts';
 import { isCheckDue } from './scaling/history.ts';
 import { findLeavingGroup } from './scaling/leaving-groups.ts';
 import { lostAt } from './scaling/lost-messages.ts';
@@ -119,16 +121,15 @@ export async function queryDledgerGroup(
   return newestFirst.find(({ masterId }) => masterId !== undefined) ?? newestFirst[0];
 }
 
-/** Adds to a group without a master what a forced election would do. */
+/** Adds to a group without a working master what a forced election would do. */
 export async function queryElection(
   group: ObservedGroup,
   leader: string | undefined,
   { context: { access, signal } }: QueriedSet,
 ): Promise<ObservedGroup> {
   const { name, replicas } = group;
-  if (leader === undefined || replicas === undefined || replicas.masterId !== undefined) {
-    return group;
-  }
+  if (leader === undefined || replicas === undefined) return group;
+  if (replicas.masterId !== undefined && !isHeldByControllers(group)) return group;
   return { ...group, preview: await access.previewElection(leader, name, signal) };
 }
 

@@ -172,6 +172,27 @@ describe('a group without a master', () => {
     );
   });
 
+  test('asks for a person if the controllers keep a master from serving, but not while replicas copy', () => {
+    const held = (seconds: number, offsetMax: number): Group[] => {
+      const master = {
+        facts: exampleFacts({ offsetMax: 900 }),
+        settings: { minInSyncReplicas: '2' },
+      };
+      const replica = { ...late, facts: exampleFacts({ offsetMax }) };
+      const members = [master, replica, { ...late, isAlive: false }];
+      return since(seconds, { master: 0, members, former: [] });
+    };
+    expect(reconciled(held(59, 900)).condition('Stalled')).toBeUndefined();
+    expect(reconciled(held(60, 899)).condition('Stalled')).toBeUndefined();
+    const { condition, stepIn } = reconciled(held(60, 900));
+    expect(condition('Stalled')?.message).toMatch(
+      /has refused messages since .* bring back it-0-2/,
+    );
+    expect(reconciled(held(60, 900), manual, stepIn('Stalled')).disruptive).toMatchObject({
+      kind: 'ForceElection',
+    });
+  });
+
   test('loses messages only with the field and an approval for this epoch', () => {
     const step = reconciled(since(15)).stepIn('Stalled');
     expect(reconciled(since(15), {}, step).disruptive).toBeUndefined();

@@ -60,6 +60,19 @@ export function inSyncMin({ settings }: Pick<ObservedGroup, 'settings'>): number
   return Number(settings?.['minInSyncReplicas'] ?? 1);
 }
 
+/**
+ * Whether its master refuses messages although enough running brokers have its whole log. Controllers
+ * that have lost their data count no replica as in sync until all former brokers are back.
+ */
+export function isHeldByControllers(group: ObservedGroup): boolean {
+  const { brokers } = group;
+  const end = brokers.find(({ membership }) => membership?.isLeader)?.facts?.offsetMax ?? 0;
+  const copies = brokers.filter(
+    ({ replica, facts }) => replica?.isAlive === true && (facts?.offsetMax ?? 0) >= end,
+  );
+  return end > 0 && lacksReplicas(group) && copies.length >= inSyncMin(group);
+}
+
 /** Whether too few replicas are in sync for senders; unknown is not too few. */
 export function lacksReplicas(group: ObservedGroup): boolean {
   return (inSyncOf(group) ?? Number.POSITIVE_INFINITY) < inSyncMin(group);

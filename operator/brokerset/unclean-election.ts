@@ -1,6 +1,6 @@
 /**
- * A group whose controllers elect nobody, because no running broker surely has every acknowledged
- * message. The status says what is at stake; only a person may accept a loss. A standby with empty
+ * A group whose controllers elect nobody, or keep its master from taking messages, because no running
+ * broker surely has every acknowledged message. The status says what is at stake; only a person may accept a loss. A standby with empty
  * disks loses nothing while its primary has the log, and so needs no person. Pure.
  */
 import { type ElectionPreview, generationOf } from '../admin/mod.ts';
@@ -8,6 +8,7 @@ import { type Stall, timeText } from '../kube/mod.ts';
 import { isNew } from '../workload/unit.ts';
 import { approvalCommand, isApproved } from './approvals.ts';
 import type { Observed, ObservedGroup } from './observed.ts';
+import { isHeldByControllers } from './replication.ts';
 
 export interface ForceElection {
   readonly kind: 'ForceElection';
@@ -27,12 +28,12 @@ const ALL_RUNNING_MS = 15_000;
 /** A pod or node that restarts is back within this time. */
 const SOME_DOWN_MS = 60_000;
 
-/** Since when the controllers know no master; the last note stays while they do not answer. */
+/** Since when the controllers allow no master to serve; the last note stays while they do not answer. */
 export function noMasterSince(group: ObservedGroup, observed: Observed): string | undefined {
   const { replicas, was } = group;
   if (observed.brokerSet.spec.suspend || isNew(group)) return undefined;
   if (replicas === undefined) return was?.noMasterSince;
-  if (replicas.masterId !== undefined) return undefined;
+  if (replicas.masterId !== undefined && !isHeldByControllers(group)) return undefined;
   return was?.noMasterSince ?? timeText(observed.nowMs);
 }
 
@@ -43,7 +44,8 @@ export function planElections(observed: Observed): ElectionPlan {
     const { name, preview } = group;
     const since = noMasterSince(group, observed);
     if (preview === undefined || since === undefined) return [];
-    const waitMs = downOf(group).length === 0 ? ALL_RUNNING_MS : SOME_DOWN_MS;
+    const isSettled = downOf(group).length === 0 && !isHeldByControllers(group);
+    const waitMs = isSettled ? ALL_RUNNING_MS : SOME_DOWN_MS;
     if (observed.nowMs - Date.parse(since) < waitMs) return [];
     const step = `elect-${name}-epoch-${preview.masterEpoch}-broker-${preview.brokerId}`;
     return [{ group, preview, since, step }];
@@ -54,7 +56,9 @@ export function planElections(observed: Observed): ElectionPlan {
   const messages = risky.map(({ group, preview, since, step }) => {
     const allow = isAllowed ? '' : 'set uncleanElection to Manual and ';
     const accept = `To accept that, ${allow}run ${approvalCommand(step, metadata)}`;
-    const situation = `${group.name} has had no master since ${since}. ${wayOut(group, preview)}`;
+    const situation = isHeldByControllers(group)
+      ? `${group.name} has refused messages since ${since}. ${wayOutOfHold(group)}`
+      : `${group.name} has had no master since ${since}. ${wayOut(group, preview)}`;
     return `${situation}. Otherwise ${stakes(group, preview)}. ${accept}`;
   });
   const next = approved ?? harmless[0];
@@ -102,6 +106,12 @@ function wayOut(group: ObservedGroup, { hasCompleteBroker }: ElectionPreview): s
   }
   const back = `No running broker surely has all acknowledged messages: bring back ${down}`;
   return hasCompleteBroker ? `${back}, with a new volume if the old one is gone` : back;
+}
+
+function wayOutOfHold(group: ObservedGroup): string {
+  const down = downOf(group).join(', ');
+  const remedy = down === '' ? 'if replicas was lowered, raise it again' : `bring back ${down}`;
+  return `Enough brokers have the master's log, but the controllers do not count them as in sync. If their log says that they wait for a missing broker, ${remedy}`;
 }
 
 function stakes({ brokers }: ObservedGroup, preview: ElectionPreview): string {

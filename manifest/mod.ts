@@ -85,11 +85,11 @@ export {
 } from './objects/dashboard.ts';
 export { dnsNamesOf, serverNamesOf } from './objects/dns-names.ts';
 export {
-  type OuterTarget,
-  outerGroup,
-  outerNameServers,
-  outerService,
-  outerServiceName,
+  type ExternalTarget,
+  externalGroup,
+  externalNameServers,
+  externalService,
+  externalServiceName,
   withName,
 } from './objects/external.ts';
 export type {
@@ -170,7 +170,7 @@ export {
 export type { Condition } from './status/conditions.ts';
 export type { ControllerStatus, ProxyStatus } from './status/controller-and-proxy.ts';
 export type { NameServerStatus } from './status/name-server.ts';
-export { type ClusterStatus, OUTER_ENDPOINT } from './status/rocketmq-cluster.ts';
+export { type ClusterStatus, EXTERNAL_ENDPOINT } from './status/rocketmq-cluster.ts';
 export type { Phase } from './status/shared.ts';
 export { type GroupSiteRole, SITE_TEXT_MAX, type SiteStatus } from './status/site.ts';
 export type { GroupTiering, TierFigures } from './status/tiering.ts';

@@ -84,7 +84,7 @@ export const clusterNetworkPolicyBlock = () =>
     }),
     dashboard: opaqueList({
       description:
-        'Who may reach the dashboard, in that form. When left out: everybody if it has an Ingress, a route, a public address or an outer Service, otherwise the clients.',
+        'Who may reach the dashboard, in that form. When left out: everybody if it has an Ingress, a route, a public address or an external Service, otherwise the clients.',
     }),
     monitoring: opaqueList({
       description:

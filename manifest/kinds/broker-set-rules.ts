@@ -303,7 +303,7 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   ...operatorOnly('moves volumes', 'storage.migrate'),
   {
     path: 'spec.external',
-    reason: 'the name servers must know the outer addresses of all sets',
+    reason: 'the name servers must know the external addresses of all sets',
     remedy: 'set `external` of the RocketMQCluster',
   },
   {

@@ -4,7 +4,7 @@ import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import { masterServiceName } from '../role-files/broker-conf.ts';
 
 /** Groups that do not exist yet have their names already, so that their pods start with them. */
-const SPARE_GROUPS = 8;
+const EXTRA_GROUPS = 8;
 
 /** `groupCounts` has, by group prefix, how many indexes are in use. */
 export function dnsNamesOf(
@@ -14,7 +14,7 @@ export function dnsNamesOf(
   const { name, namespace } = metadata;
   const typedByPeople = ['nameserver', 'proxy', 'proxy-remoting'].map((role) => `${name}-${role}`);
   const groups = [...groupCounts].flatMap(([prefix, count]) => {
-    const length = (Math.ceil(count / SPARE_GROUPS) + 1) * SPARE_GROUPS;
+    const length = (Math.ceil(count / EXTRA_GROUPS) + 1) * EXTRA_GROUPS;
     return Array.from({ length }, (_, index) => `${prefix}-${index}`);
   });
   const inRoutes = [

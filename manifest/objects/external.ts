@@ -2,13 +2,13 @@
 import type { ExternalSpec } from '../fields/external.ts';
 import type { Metadata } from '../fields/metadata.ts';
 import { BROKER_PORT, GROUP_PORT } from '../role-files/broker-conf.ts';
-import { OUTER_NAME_SERVER_PORT } from '../role-files/namesrv-conf.ts';
+import { EXTERNAL_NAME_SERVER_PORT } from '../role-files/namesrv-conf.ts';
 import type { Service } from './kubernetes.ts';
 import { clusterMetadata, type Labels, selectorOf } from './labels.ts';
 import { NAME_SERVER_PORT } from './name-server.ts';
 
 /** What one Service leads to: the name servers, or a broker group. */
-export interface OuterTarget {
+export interface ExternalTarget {
   /** What `{name}` stands for. */
   readonly name: string;
   readonly selector: Labels;
@@ -17,17 +17,17 @@ export interface OuterTarget {
   readonly podPort: number;
 }
 
-export function outerNameServers(cluster: Metadata): OuterTarget {
+export function externalNameServers(cluster: Metadata): ExternalTarget {
   return {
     name: `${cluster.name}-nameserver`,
     selector: selectorOf({ component: 'nameserver', metadata: cluster }),
     port: NAME_SERVER_PORT,
-    podPort: OUTER_NAME_SERVER_PORT,
+    podPort: EXTERNAL_NAME_SERVER_PORT,
   };
 }
 
 /** With elections, every broker leads to the master. Without them, there is only one broker. */
-export function outerGroup(set: string, group: string, hasElections: boolean): OuterTarget {
+export function externalGroup(set: string, group: string, hasElections: boolean): ExternalTarget {
   return {
     name: group,
     selector: selectorOf({ component: 'broker', metadata: { name: set }, group }),
@@ -36,7 +36,7 @@ export function outerGroup(set: string, group: string, hasElections: boolean): O
   };
 }
 
-export function outerServiceName({ name }: Pick<OuterTarget, 'name'>): string {
+export function externalServiceName({ name }: Pick<ExternalTarget, 'name'>): string {
   return `${name}-external`;
 }
 
@@ -44,10 +44,10 @@ export function withName(template: string, name: string): string {
   return template.replaceAll('{name}', name);
 }
 
-export function outerService(
+export function externalService(
   cluster: Metadata,
   external: ExternalSpec,
-  target: OuterTarget,
+  target: ExternalTarget,
 ): Service {
   const { type, ports = [], annotations = {}, sourceRanges = [], trafficPolicy } = external;
   const fixed = ports.find(({ name }) => name === target.name)?.port;
@@ -58,7 +58,7 @@ export function outerService(
     apiVersion: 'v1',
     kind: 'Service',
     metadata: {
-      ...clusterMetadata(cluster, outerServiceName(target)),
+      ...clusterMetadata(cluster, externalServiceName(target)),
       annotations: Object.fromEntries(filled),
     },
     spec: {

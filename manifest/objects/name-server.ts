@@ -1,7 +1,7 @@
 /** The Kubernetes objects of a `NameServer`. Pure. */
 import type { NameServer } from '../kinds/name-server.ts';
 import { everyKeyRestarts } from '../role-files/key-table.ts';
-import { nameServerProperties, OUTER_NAME_SERVER_PORT } from '../role-files/namesrv-conf.ts';
+import { EXTERNAL_NAME_SERVER_PORT, nameServerProperties } from '../role-files/namesrv-conf.ts';
 import { restartHash } from '../role-files/role-file.ts';
 import type { Rendered } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
@@ -38,7 +38,9 @@ export function nameServerObjects(
     file: { name: NAME_SERVER_FILE, configMap: name },
     restartHash: restartHash(properties, keys),
     listenPort: NAME_SERVER_PORT,
-    morePorts: spec.external ? [{ name: 'external', containerPort: OUTER_NAME_SERVER_PORT }] : [],
+    morePorts: spec.external
+      ? [{ name: 'external', containerPort: EXTERNAL_NAME_SERVER_PORT }]
+      : [],
     assignments: [],
     env: [],
     serviceAccount: name,

@@ -24,10 +24,10 @@ const OPERATORS = {
   },
 };
 
-/** `outerPorts` are those that Services for outside clients lead to. */
+/** `externalPorts` are those that Services for outside clients lead to. */
 export function networkPolicy(
   cluster: RocketMQCluster,
-  outerPorts: readonly number[],
+  externalPorts: readonly number[],
   tenantNamespaces: readonly string[] = [],
 ): KubernetesObject & { readonly spec: object } {
   const { metadata, spec } = cluster;
@@ -44,7 +44,7 @@ export function networkPolicy(
       return route !== undefined || (service?.type ?? 'ClusterIP') !== 'ClusterIP';
     })
     .map((name) => PROXY_PORTS[name]);
-  const clientPorts = new Set([...CLIENT_PORTS, ...Object.values(PROXY_PORTS), ...outerPorts]);
+  const clientPorts = new Set([...CLIENT_PORTS, ...Object.values(PROXY_PORTS), ...externalPorts]);
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -65,7 +65,7 @@ export function networkPolicy(
         ...allow([MANAGEMENT_PORT], monitoring),
         ...allowDashboard(cluster, clients),
         ...(spec.networkPolicy?.clients === undefined
-          ? allow([...published, ...outerPorts], undefined)
+          ? allow([...published, ...externalPorts], undefined)
           : []),
       ],
     },

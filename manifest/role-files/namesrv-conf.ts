@@ -4,20 +4,20 @@ import { DATA_FOLDER } from './role-file.ts';
 import { securityProperties } from './security.ts';
 
 /** For clients outside of Kubernetes. */
-export const OUTER_NAME_SERVER_PORT = 9877;
+export const EXTERNAL_NAME_SERVER_PORT = 9877;
 
 export function nameServerProperties(spec: NameServerSpec): Record<string, string> {
   return {
     ...spec.config,
     ...securityProperties(spec),
-    ...(spec.external && outerProperties(spec.external)),
+    ...(spec.external && externalProperties(spec.external)),
     kvConfigPath: `${DATA_FOLDER}/kvConfig.json`,
   };
 }
 
-function outerProperties({ brokers = [] }: NonNullable<NameServerSpec['external']>) {
+function externalProperties({ brokers = [] }: NonNullable<NameServerSpec['external']>) {
   return {
-    externalListenPort: String(OUTER_NAME_SERVER_PORT),
+    externalListenPort: String(EXTERNAL_NAME_SERVER_PORT),
     externalBrokerAddresses: brokers.map(({ name, address }) => `${name}=${address}`).join(';'),
   };
 }

@@ -9,7 +9,7 @@ import { count, observedGeneration, phase, rotation, text, volumeFloor } from '.
 import { siteStatus } from './site.ts';
 
 /** The name in `endpoints` of the name servers' address for outside clients. */
-export const OUTER_ENDPOINT = 'nameserver-external';
+export const EXTERNAL_ENDPOINT = 'nameserver-external';
 
 const COMPONENTS_MAX = 128;
 

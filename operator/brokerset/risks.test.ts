@@ -21,7 +21,12 @@ describe('the status says what one failure would cost', () => {
     [[{}, {}, {}], { durability: 'All' }, 'NoSpare', 'it needs all 3 pods'],
     [[{}, { pod: { node: 'node0' } }, {}, {}, {}], { replicas: 5 }, 'Apart', 'survives'],
     [[{ zone: undefined }, {}, {}], {}, 'Apart', 'zones are unknown'],
-    [[{}, {}, { pod: { isReady: false } }], {}, 'NoSpare', 'no pod to spare: 2 of 3 are ready'],
+    [
+      [{}, {}, { pod: { isReady: false } }],
+      {},
+      'NoSpare',
+      'needs all its ready pods: 2 of 3 are ready',
+    ],
   ] satisfies [Member[], object, string, string][])('%j %j: %s', (members, spec, reason, words) => {
     const spread = reconciled(group(...members), spec).condition('Spread');
     expect(spread?.reason).toBe(reason);

@@ -18,7 +18,7 @@ import { type Plan, workloadOf } from './plan.ts';
 import { inSyncOf } from './replication.ts';
 import type { DrainNote } from './scaling/drain-steps.ts';
 import { nextFollowed } from './scaling/following.ts';
-import { keepersOf } from './scaling/lost-messages.ts';
+import { holdersOfLostMessages } from './scaling/lost-messages.ts';
 import { siteRoleOf } from './site.ts';
 import { setTieringStatus, tieringOf } from './tiering/status.ts';
 import { noMasterSince } from './unclean-election.ts';
@@ -55,7 +55,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     .toSorted((one, other) => other.startedAt.localeCompare(one.startedAt));
   const master = group.brokers.find(({ membership }) => membership?.isLeader === true);
   const tiering = tieringOf(group, observed.nowMs);
-  const keepers = keepersOf(group, observed).map((keeper) => keeper.name);
+  const holders = holdersOfLostMessages(group, observed).map((holder) => holder.name);
   return {
     index,
     name,
@@ -72,7 +72,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...masterNotes(group, observed, plan),
     ...groupBackupStatus(group, observed),
     ...(tiering && { tiering }),
-    ...(keepers.length > 0 && { mayKeepLostMessages: keepers }),
+    ...(holders.length > 0 && { mayKeepLostMessages: holders }),
     members: group.brokers.flatMap((broker) => memberOf(broker) ?? []),
   };
 }

@@ -61,13 +61,13 @@ const services = () =>
 const status = () =>
   world.find<KubeObject & { status: ClusterStatus }>(resources.rocketMQClusters, 'orders')?.status;
 const said = (type: string) => status()?.conditions?.find((one) => one.type === type)?.message;
-const outer = () =>
+const externalAddress = () =>
   status()?.endpoints?.find(({ name }) => name === 'nameserver-external')?.address;
 const told = () => (specOf(resources.nameServers, 'orders') as { external?: object }).external;
 
 test('name servers learn the address of a group when its load balancer has one, and so does the certificate', async () => {
   await apply({ ...BALANCED, tls: { mode: 'Enforcing' } });
-  expect([services(), told(), outer()]).toEqual([BOTH, {}, undefined]);
+  expect([services(), told(), externalAddress()]).toEqual([BOTH, {}, undefined]);
   expect(said('Ready')).toBe(
     'external waits for an address of Service orders-nameserver-external, orders-main-0-external',
   );
@@ -75,7 +75,7 @@ test('name servers learn the address of a group when its load balancer has one, 
   await balance('orders-main-0', { ip: '192.0.2.7' });
   await report();
   expect(told()).toEqual({ brokers: [{ name: 'orders-main-0', address: '192.0.2.7:10911' }] });
-  expect([outer(), said('Reconciling')]).toEqual(['lb.example.com:9876', undefined]);
+  expect([externalAddress(), said('Reconciling')]).toEqual(['lb.example.com:9876', undefined]);
   const secret = await findSecret(world.context, { namespace: 'shop', name: 'orders-server-tls' });
   const certificate = new X509Certificate(secret?.data['tls.crt'] ?? '');
   expect([certificate.checkIP('192.0.2.7'), certificate.checkHost('lb.example.com')]).not.toContain(
@@ -189,11 +189,13 @@ test('the network policy lets everybody reach the ports behind the Services, unl
     await apply({ ...BALANCED, networkPolicy: { enabled: true, ...networkPolicy } });
     return (specOf(resources.networkPolicies, 'orders') as { ingress: object[] }).ingress;
   };
-  const outerPort = { protocol: 'TCP', port: 9877 };
-  expect(await rules({})).toContainEqual({ ports: [outerPort, { protocol: 'TCP', port: 10_911 }] });
+  const externalPort = { protocol: 'TCP', port: 9877 };
+  expect(await rules({})).toContainEqual({
+    ports: [externalPort, { protocol: 'TCP', port: 10_911 }],
+  });
   const clients = [{ ipBlock: { cidr: '10.0.0.0/8' } }];
   expect(await rules({ clients, monitoring: [] })).toEqual([
     expect.anything(),
-    { from: clients, ports: expect.arrayContaining([outerPort]) },
+    { from: clients, ports: expect.arrayContaining([externalPort]) },
   ]);
 });

@@ -2,11 +2,11 @@
 import {
   dashboardNames,
   type ExternalSpec,
+  type ExternalTarget,
+  externalNameServers,
+  externalService,
+  externalServiceName,
   GROUP_PORT,
-  type OuterTarget,
-  outerNameServers,
-  outerService,
-  outerServiceName,
   type RocketMQCluster,
   withName,
 } from '../../manifest/mod.ts';
@@ -14,7 +14,12 @@ import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { applyChild, type Context, type KubeObject, resources, sweep } from '../kube/mod.ts';
 import { findApiProblem } from '../workload/refusals.ts';
 import { findLoadBalancer, type LiveService } from '../workload/services.ts';
-import { type LiveSet, outerTargets, refusesStrangers, type Targets } from './outer-targets.ts';
+import {
+  externalTargets,
+  type LiveSet,
+  refusesStrangers,
+  type Targets,
+} from './external-targets.ts';
 import type { Stalled } from './plan.ts';
 
 export interface Exposure {
@@ -47,27 +52,34 @@ export async function expose(
     const pending = 'external waits until its Services are gone';
     return { cluster: keepingAuth(wanted, sets), podPorts: [], pending };
   }
-  const findService = (target: OuterTarget): LiveService | undefined => {
-    const found = services.find({ namespace: metadata.namespace, name: outerServiceName(target) });
+  const findService = (target: ExternalTarget): LiveService | undefined => {
+    const found = services.find({
+      namespace: metadata.namespace,
+      name: externalServiceName(target),
+    });
     return found?.metadata.deletionTimestamp === undefined ? found : undefined;
   };
-  const hasService = (target: OuterTarget): boolean => findService(target) !== undefined;
-  const targets = outerTargets({ cluster: metadata, external, sets, hasService });
+  const hasService = (target: ExternalTarget): boolean => findService(target) !== undefined;
+  const targets = externalTargets({ cluster: metadata, external, sets, hasService });
   await sweep(context, object, resources.services, [
     ofDashboard,
-    ...targets.open.map(outerServiceName),
+    ...targets.open.map(externalServiceName),
   ]);
   const problems: (Stalled | undefined)[] = [];
   const addresses = new Map<string, Address>();
   for (const target of targets.open) {
-    const problem = await applyService(object, outerService(metadata, external, target), context);
+    const problem = await applyService(
+      object,
+      externalService(metadata, external, target),
+      context,
+    );
     problems.push(problem);
     const address = findAddress(findService(target), external, target);
     if (address !== undefined && problem?.reason !== 'ForeignObject') {
       addresses.set(target.name, address);
     }
   }
-  const address = addresses.get(outerNameServers(metadata).name);
+  const address = addresses.get(externalNameServers(metadata).name);
   return {
     cluster: withAddresses(wanted, addresses),
     podPorts: [...new Set(targets.open.map(({ podPort }) => podPort))].toSorted(
@@ -88,7 +100,7 @@ function keepingAuth(cluster: RocketMQCluster, sets: readonly LiveSet[]): Rocket
 
 async function applyService(
   object: KubeObject,
-  service: ReturnType<typeof outerService>,
+  service: ReturnType<typeof externalService>,
   context: Context,
 ): Promise<Stalled | undefined> {
   try {
@@ -105,7 +117,7 @@ async function applyService(
 function findAddress(
   service: LiveService | undefined,
   { type, host: template }: ExternalSpec,
-  { name }: OuterTarget,
+  { name }: ExternalTarget,
 ): Address | undefined {
   if (service === undefined) return undefined;
   const [first] = service.spec.ports ?? [];
@@ -119,7 +131,7 @@ function pendingOf(
   { open, held }: Targets,
   addresses: ReadonlyMap<string, Address>,
 ): string | undefined {
-  const lacking = open.filter(({ name }) => !addresses.has(name)).map(outerServiceName);
+  const lacking = open.filter(({ name }) => !addresses.has(name)).map(externalServiceName);
   const waits = [
     ...(held.length > 0 ? [`until all brokers of ${held.join(', ')} refuse strangers`] : []),
     ...(lacking.length > 0 ? [`for an address of Service ${lacking.join(', ')}`] : []),
@@ -132,7 +144,7 @@ function withAddresses(
   addresses: ReadonlyMap<string, Address>,
 ): RocketMQCluster {
   const { metadata, spec } = cluster;
-  const nameServers = outerNameServers(metadata).name;
+  const nameServers = externalNameServers(metadata).name;
   const brokers = [...addresses]
     .filter(([name]) => name !== nameServers)
     .map(([name, address]) => ({ name, address: formatAddress(address) }))

@@ -155,7 +155,7 @@ async function keepAccess(
   if (cluster === undefined || isPaused || isDeleting) return {};
   const exposure = await expose(object, cluster, context);
   const securing = { object, cluster: exposure.cluster, children, context };
-  return { exposure, security: await secure({ ...securing, outerPorts: exposure.podPorts }) };
+  return { exposure, security: await secure({ ...securing, externalPorts: exposure.podPorts }) };
 }
 
 /** What no component waits for. Empty while nothing may be changed. */

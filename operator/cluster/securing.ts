@@ -9,7 +9,7 @@ export interface Securing {
   readonly cluster: RocketMQCluster;
   readonly children: readonly LiveChild[];
   /** The ports of pods that outside clients reach. */
-  readonly outerPorts: readonly number[];
+  readonly externalPorts: readonly number[];
   readonly context: Context;
 }
 

@@ -128,12 +128,12 @@ async function keepServerUser(
 async function keepNetworkPolicy({
   object,
   cluster,
-  outerPorts,
+  externalPorts,
   context,
 }: Securing): Promise<Kept<never>> {
   if (cluster.spec.networkPolicy?.enabled === true) {
     const teams = tenantsOf(context.caches, cluster.metadata).flatMap((one) => one.namespaces);
-    await applyChild(context, object, networkPolicy(cluster, outerPorts, teams));
+    await applyChild(context, object, networkPolicy(cluster, externalPorts, teams));
   } else await sweep(context, object, resources.networkPolicies, []);
   return UNUSED;
 }

@@ -5,7 +5,7 @@ import {
   type Child,
   type ClusterStatus,
   childrenOf,
-  OUTER_ENDPOINT,
+  EXTERNAL_ENDPOINT,
   type Phase,
   type ReasonOf,
   type StatedCondition,
@@ -64,7 +64,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
   // Left out when empty: the API server drops empty lists, and the status would be written again.
   const components = [...children.map(componentOf), ...absent.map(absentComponent)];
-  const endpoints = [...endpointsOf(children, key), ...outerEndpoints(facts)];
+  const endpoints = [...endpointsOf(children, key), ...externalEndpoints(facts)];
   return {
     observedGeneration: generation,
     phase: phaseOf(facts, { missing, upgrade }),
@@ -389,10 +389,10 @@ function endpointsOf(children: readonly LiveChild[], { name, namespace }: Status
 }
 
 /** The last address stays when the Services were not checked. */
-function outerEndpoints({ exposure, before }: StatusFacts) {
-  const last = before.endpoints?.find(({ name }) => name === OUTER_ENDPOINT);
+function externalEndpoints({ exposure, before }: StatusFacts) {
+  const last = before.endpoints?.find(({ name }) => name === EXTERNAL_ENDPOINT);
   const { address } = exposure ?? last ?? {};
-  return address === undefined ? [] : [{ name: OUTER_ENDPOINT, address }];
+  return address === undefined ? [] : [{ name: EXTERNAL_ENDPOINT, address }];
 }
 
 function proxyEndpoints({ endpoints = [] }: LiveChild) {

@@ -10,10 +10,10 @@ import {
   BROKER_PORT,
   type ClusterReference,
   type ClusterStatus,
+  EXTERNAL_ENDPOINT,
   type GroupStatus,
   labels,
   NAME_SERVER_PORT,
-  OUTER_ENDPOINT,
   readObject,
   type SecuritySpec,
 } from '../../manifest/mod.ts';
@@ -53,7 +53,7 @@ export interface ClusterView {
   /** `host:port` of every name server's pod. */
   readonly nameServers: readonly string[];
   /** `host:port` of the name servers for clients outside of Kubernetes. */
-  readonly outerAddress?: string | undefined;
+  readonly externalAddress?: string | undefined;
   readonly namespace: string;
   /** `tls` and `auth` as its brokers have been given them. */
   readonly security?: SecuritySpec | undefined;
@@ -97,7 +97,7 @@ export function clusterView(
     state: 'there',
     groups: groupsOf(caches, cluster),
     nameServers: nameServersOf(caches, cluster),
-    outerAddress: endpoints?.find(({ name }) => name === OUTER_ENDPOINT)?.address,
+    externalAddress: endpoints?.find(({ name }) => name === EXTERNAL_ENDPOINT)?.address,
     security: securityOf(caches, cluster),
   };
 }

@@ -86,11 +86,11 @@ describe('an object that stays', () => {
   });
 
   test('is not ready while one of its broker sets is missing; the others have it', () => {
-    expect(plan({ missingSets: ['spare'] })).toMatchObject({ actions: [], isSynced: false });
-    expect(conditionOf({ missingSets: ['spare'] }, 'Ready')).toMatchObject({
+    expect(plan({ missingSets: ['extra'] })).toMatchObject({ actions: [], isSynced: false });
+    expect(conditionOf({ missingSets: ['extra'] }, 'Ready')).toMatchObject({
       status: 'False',
       reason: 'ClusterNotReady',
-      message: 'a, b have it, and it waits for broker set spare: no group of it serves',
+      message: 'a, b have it, and it waits for broker set extra: no group of it serves',
     });
   });
 

@@ -6,9 +6,9 @@ import { NO_SCOPE } from '../topics-and-groups/scope.ts';
 import { boundedRules } from './bounded-rules.ts';
 
 const tenant = { name: 'red', prefixes: ['red%', 'old'], keepsRules: false };
-const NAMES = ['', '%RETRY%', '%DLQ%'].flatMap((outer) =>
+const NAMES = ['', '%RETRY%', '%DLQ%'].flatMap((prefix) =>
   ['', '%LMQ%', '%LMQ%$'].flatMap((inner) =>
-    ['red%a$b', 'older', 'other', 'red'].map((name) => outer + inner + name),
+    ['red%a$b', 'older', 'other', 'red'].map((name) => prefix + inner + name),
   ),
 );
 const NEEDS = NAMES.map((name) => topicNeed(name, ['sub']));

@@ -133,7 +133,7 @@ function withInherited(
 
 /** What else a client needs. Pods of other namespaces cannot mount the bundle of the cluster. */
 async function connectionOf(
-  { clusterName: name, namespace, security, outerAddress }: ClusterView,
+  { clusterName: name, namespace, security, externalAddress }: ClusterView,
   context: Context,
 ) {
   const { tlsSecret } = securityNames({ name, namespace });
@@ -141,7 +141,7 @@ async function connectionOf(
   const tls = hasTls ? await findSecret(context, { namespace, name: tlsSecret }) : undefined;
   return {
     nameServers: `${name}-nameserver.${namespace}.svc:9876`,
-    externalNameServers: outerAddress ?? '',
+    externalNameServers: externalAddress ?? '',
     'ca.crt': tls?.data['ca.crt'] ?? '',
   };
 }

@@ -52,7 +52,7 @@ test('every broker group gets the user with its generated password, and loses it
   ]);
 });
 
-test('the Secret has the outer address of the name servers while the cluster has one', async () => {
+test('the Secret has the external address of the name servers while the cluster has one', async () => {
   const addressWith = async (endpoints: readonly object[]) => {
     const cluster = world.kube.find(resources.rocketMQClusters, 'orders') as KubeObject;
     world.kube.put({ ...cluster, status: { endpoints } });

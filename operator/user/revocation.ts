@@ -46,12 +46,12 @@ interface Result {
  */
 export async function withRevocation(
   facts: Facts,
-  outer: Context,
+  given: Context,
   sync: () => Promise<Result>,
 ): Promise<Result> {
   const { claim, observed } = facts;
   const { namespace, security } = claim.cluster;
-  const context = claim.isAllowed ? outer : await signedIn(outer, namespace, security);
+  const context = claim.isAllowed ? given : await signedIn(given, namespace, security);
   if (observed.deletedForMs !== undefined) {
     await revoke(facts, context);
     if (claim.isOnlyNarrowed) return sync();

@@ -34,7 +34,7 @@ function findRisk(
   const all = members.length;
   const ready = members.filter(({ pod }) => pod?.isReady === true);
   if (ready.length < all && ready.length <= needed) {
-    const message = `${name} has no pod to spare: ${ready.length} of ${all} are ready`;
+    const message = `${name} needs all its ready pods: ${ready.length} of ${all} are ready`;
     return { reason: 'NoSpare', message };
   }
   for (const { reason, noun, of } of PLACES) {

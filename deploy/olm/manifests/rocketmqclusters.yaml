@@ -5038,7 +5038,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     dashboard:
                       type: array
-                      description: "Who may reach the dashboard, in that form. When left out: everybody if it has an Ingress, a route, a public address or an outer Service, otherwise the clients."
+                      description: "Who may reach the dashboard, in that form. When left out: everybody if it has an Ingress, a route, a public address or an external Service, otherwise the clients."
                       maxItems: 256
                       items:
                         type: object

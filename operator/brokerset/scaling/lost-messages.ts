@@ -18,7 +18,7 @@ import {
 } from '../observed.ts';
 import { hasNeverRun } from './witnesses.ts';
 
-export interface Keeper {
+export interface LostMessageHolder {
   readonly name: string;
   /** Undefined if it does not say. */
   readonly count: number | undefined;
@@ -31,12 +31,12 @@ export function lostAt(site: Found<BrokerSite>): number {
 }
 
 /** The brokers that keep some, or may. Once `site` is removed, the last status says which may. */
-export function keepersOf(group: ObservedGroup, { site }: Sites): Keeper[] {
+export function holdersOfLostMessages(group: ObservedGroup, { site }: Sites): LostMessageHolder[] {
   const { brokers, was } = group;
   // A broker that is not wanted and has no pod is not among `brokers`, but may have a volume.
   const counted = Array.from({ length: brokerCount(group) ?? 0 }, (_, at) => `${group.name}-${at}`);
   const names = new Set([...brokers.map(({ name }) => name), ...counted]);
-  return [...names].flatMap((name): Keeper[] => {
+  return [...names].flatMap((name): LostMessageHolder[] => {
     const broker = brokers.find((one) => one.name === name);
     const count = broker?.lostMessages;
     if (count !== undefined) return count > 0 ? [{ name, count }] : [];
@@ -50,7 +50,7 @@ export function keptBrokers(observed: Observed): ReadonlyMap<string, KeptData> {
   const { metadata } = observed.brokerSet;
   const kept = new Map<string, KeptData>();
   for (const group of observed.groups) {
-    for (const { name, count } of keepersOf(group, observed)) {
+    for (const { name, count } of holdersOfLostMessages(group, observed)) {
       const step = giveUpStep(name, group);
       if (count !== undefined) {
         kept.set(name, { isKnown: true, why: keepsText(name, count), advice: LOST_ADVICE });
@@ -67,13 +67,14 @@ export function keptBrokers(observed: Observed): ReadonlyMap<string, KeptData> {
 /** For the removal of a group: says who is known to keep some, at either site. */
 export function findLost(group: ObservedGroup): string | undefined {
   const other = { name: 'the other site', count: group.peerLostMessages };
-  const { name = '', count } = [...keepersOf(group, {}), other].find((one) => one.count) ?? {};
+  const { name = '', count } =
+    [...holdersOfLostMessages(group, {}), other].find((one) => one.count) ?? {};
   return count === undefined ? undefined : `${keepsText(name, count)}. ${LOST_ADVICE}`;
 }
 
 /** For the removal of a group: the name of a broker that may keep some, and does not say. */
 export function findSilentBroker(group: ObservedGroup, sites: Sites): string | undefined {
-  return keepersOf(group, sites).find(({ count }) => count === undefined)?.name;
+  return holdersOfLostMessages(group, sites).find(({ count }) => count === undefined)?.name;
 }
 
 function waitsForVolume(broker: ObservedBroker | undefined): boolean {

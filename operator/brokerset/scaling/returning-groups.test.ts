@@ -219,7 +219,7 @@ const GATE_CASES: Record<string, (it: ScaledCluster) => Promise<void>> = {
   'a set that was suspended from its start holds up no drain': async (it) => {
     const set = it.kube.find<KubeObject & { spec: object }>(resources.brokerSets, 'it');
     const spec = { ...set?.spec, suspend: true };
-    it.kube.put({ ...set, metadata: { name: 'spare' }, spec, status: undefined } as never);
+    it.kube.put({ ...set, metadata: { name: 'extra' }, spec, status: undefined } as never);
     await it.scale(2);
     await sendAndRead(it, 'it-1');
     await it.scale(1);

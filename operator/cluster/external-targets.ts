@@ -8,11 +8,11 @@ import {
   activeGroups,
   type BrokerSetSpec,
   type ExternalSpec,
+  type ExternalTarget,
+  externalGroup,
+  externalNameServers,
   hasElections,
   type Metadata,
-  type OuterTarget,
-  outerGroup,
-  outerNameServers,
 } from '../../manifest/mod.ts';
 import type { Condition, KubeObject } from '../kube/mod.ts';
 
@@ -27,7 +27,7 @@ export interface LiveSet extends KubeObject {
 }
 
 export interface Targets {
-  readonly open: readonly OuterTarget[];
+  readonly open: readonly ExternalTarget[];
   /** Names of the sets that get no Services yet. */
   readonly held: readonly string[];
 }
@@ -36,10 +36,10 @@ export interface TargetFacts {
   readonly cluster: Metadata;
   readonly external: ExternalSpec;
   readonly sets: readonly LiveSet[];
-  readonly hasService: (target: OuterTarget) => boolean;
+  readonly hasService: (target: ExternalTarget) => boolean;
 }
 
-export function outerTargets({ cluster, external, sets, hasService }: TargetFacts): Targets {
+export function externalTargets({ cluster, external, sets, hasService }: TargetFacts): Targets {
   const isAllowed = external.allowUnauthenticated === true;
   // A set that has Services keeps them while its pods are replaced or do not answer.
   const opened = sets.filter(
@@ -47,7 +47,7 @@ export function outerTargets({ cluster, external, sets, hasService }: TargetFact
       isAllowed ||
       (refusesStrangers(set) && (hasCurrentPods(set) || groupsOf(set).some(hasService))),
   );
-  const nameServers = outerNameServers(cluster);
+  const nameServers = externalNameServers(cluster);
   const hasNameServers =
     isAllowed || opened.length > 0 || (hasService(nameServers) && sets.some(refusesStrangers));
   return {
@@ -67,11 +67,11 @@ function hasCurrentPods({ metadata, status = {} }: LiveSet): boolean {
 }
 
 /** A group that is being removed keeps its Service, so that its messages can be read. */
-function groupsOf({ metadata, spec, status }: LiveSet): OuterTarget[] {
+function groupsOf({ metadata, spec, status }: LiveSet): ExternalTarget[] {
   const { groupPrefix = metadata.name, groups = 1, retire = [] } = spec;
   const names = new Set([
     ...activeGroups({ groups, retire }).map((index) => `${groupPrefix}-${index}`),
     ...(status?.groupStatus ?? []).map(({ name }) => name),
   ]);
-  return [...names].map((name) => outerGroup(metadata.name, name, hasElections(spec)));
+  return [...names].map((name) => externalGroup(metadata.name, name, hasElections(spec)));
 }

@@ -6,7 +6,7 @@ STAMP := node_modules/.current
 PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare fuzz lives chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare fuzz lives chaos test-kubernetes campaign check bench bench-smoke image release
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -109,3 +109,6 @@ bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about 
 
 image: $(STAMP) ## dist/image.tar, the image of all roles, without registry or container engine
 	@npm run image
+
+release: $(STAMP) ## dist/release: packages, image for amd64 and arm64, charts, bills of materials, checksums
+	@npm run -s release

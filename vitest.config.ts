@@ -72,6 +72,7 @@ const leftOut = byForm({
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
     'test/outside-programs/grpc-libraries.test.ts',
+    'test/packages/release.test.ts',
     'test/sign-in/*.test.ts',
     'test/site-{clients,routes}.test.ts',
     'tools/shipped/shipped.test.ts',
@@ -79,6 +80,7 @@ const leftOut = byForm({
   gate: [
     'operator/site-changes.test.ts',
     'test/integration/keycloak.test.ts',
+    'test/packages/release.test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
     // `make test-java` runs these.
     'test/java/{checksums,dledger,log-folders,priorities,static-topics,verdicts-java-broker}.test.ts',

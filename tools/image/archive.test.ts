@@ -70,3 +70,28 @@ test('the libraries of a program are read from what ldd prints', () => {
   ]);
   expect(() => librariesIn('\tlibatomic.so.1 => not found')).toThrow('libatomic.so.1');
 });
+
+test('images for two architectures are one index under one tag, and share equal layers', () => {
+  const archive = readArchive(imageArchive(image, { ...image, architecture: 'arm64' }));
+  const read = (name: string) => {
+    const path = name.replace('sha256:', 'blobs/sha256/');
+    return JSON.parse(String(archive.find((entry) => entry.path === path)?.bytes));
+  };
+  const { manifests: tagged } = read('index.json');
+  expect(tagged).toMatchObject([
+    {
+      mediaType: 'application/vnd.oci.image.index.v1+json',
+      annotations: { 'org.opencontainers.image.ref.name': '1.2.3' },
+    },
+  ]);
+  const listed: { digest: string; platform: object }[] = read(tagged[0].digest).manifests;
+  expect(
+    listed.map(({ platform, digest }) => [platform, read(read(digest).config.digest)]),
+  ).toMatchObject(
+    ['amd64', 'arm64'].map((architecture) => [{ architecture, os: 'linux' }, { architecture }]),
+  );
+  expect(read('manifest.json')).toMatchObject([
+    { RepoTags: ['gantry:1.2.3-amd64'] },
+    { RepoTags: ['gantry:1.2.3-arm64'] },
+  ]);
+});

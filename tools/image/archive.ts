@@ -29,12 +29,48 @@ interface Blob {
   readonly path: string;
 }
 
-export function imageArchive(image: Image): Buffer {
+const INDEX = 'application/vnd.oci.image.index.v1+json';
+const MANIFEST = 'application/vnd.oci.image.manifest.v1+json';
+
+/** Several images have one tag and differ in their architecture; an index lists them. */
+export function imageArchive(...images: readonly [Image, ...Image[]]): Buffer {
+  const [{ tag }] = images;
+  const packed = images.map(pack);
+  const manifests = packed.map(({ architecture, manifest }) => ({
+    ...descriptor(MANIFEST, manifest),
+    platform: { architecture, os: 'linux' },
+  }));
+  const list = images.length > 1 ? blob(index(manifests)) : undefined;
+  // containerd reads the whole name from its own annotation; others read the tag from OCI's.
+  const annotations = {
+    'io.containerd.image.name': `docker.io/library/${tag}`,
+    'org.opencontainers.image.ref.name': tag.slice(tag.indexOf(':') + 1),
+  };
+  // The format of `docker save` has no index, so each architecture gets its own tag there.
+  const saved = packed.map(({ architecture, config, layers }) => ({
+    Config: config.path,
+    RepoTags: [list ? `${tag}-${architecture}` : tag],
+    Layers: layers.map(({ path }) => path),
+  }));
+  const blobs = packed.flatMap(({ config, manifest, layers }) => [config, manifest, ...layers]);
+  const byPath = new Map(blobs.concat(list ?? []).map(({ path, bytes }) => [path, bytes]));
+  return tar([
+    file('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
+    file(
+      'index.json',
+      index([{ ...(list ? descriptor(INDEX, list) : manifests[0]), annotations }]),
+    ),
+    file('manifest.json', json(saved)),
+    ...Array.from(byPath, ([path, bytes]) => file(path, bytes)),
+  ]);
+}
+
+function pack({ architecture, ...image }: Image) {
   const tars = image.layers.map(tar);
   const layers = tars.map((layer) => blob(gzipSync(layer, { level: 6 })));
   const config = blob(
     json({
-      architecture: image.architecture,
+      architecture,
       os: 'linux',
       created: '1970-01-01T00:00:00Z',
       config: image.config,
@@ -44,42 +80,18 @@ export function imageArchive(image: Image): Buffer {
   const manifest = blob(
     json({
       schemaVersion: 2,
-      mediaType: 'application/vnd.oci.image.manifest.v1+json',
+      mediaType: MANIFEST,
       config: descriptor('application/vnd.oci.image.config.v1+json', config),
       layers: layers.map((layer) =>
         descriptor('application/vnd.oci.image.layer.v1.tar+gzip', layer),
       ),
     }),
   );
-  return tar([
-    file('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
-    file('index.json', json(index(image, manifest))),
-    file(
-      'manifest.json',
-      json([
-        { Config: config.path, RepoTags: [image.tag], Layers: layers.map(({ path }) => path) },
-      ]),
-    ),
-    ...[config, manifest, ...layers].map(({ path, bytes }) => file(path, bytes)),
-  ]);
+  return { architecture, config, manifest, layers };
 }
 
-/** containerd reads the whole name from its own annotation; others read the tag from OCI's. */
-function index({ tag, architecture }: Image, manifest: Blob): object {
-  return {
-    schemaVersion: 2,
-    mediaType: 'application/vnd.oci.image.index.v1+json',
-    manifests: [
-      {
-        ...descriptor('application/vnd.oci.image.manifest.v1+json', manifest),
-        platform: { architecture, os: 'linux' },
-        annotations: {
-          'io.containerd.image.name': `docker.io/library/${tag}`,
-          'org.opencontainers.image.ref.name': tag.slice(tag.indexOf(':') + 1),
-        },
-      },
-    ],
-  };
+function index(manifests: readonly object[]): Buffer {
+  return json({ schemaVersion: 2, mediaType: INDEX, manifests });
 }
 
 function blob(bytes: Buffer): Blob {

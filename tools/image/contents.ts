@@ -4,7 +4,7 @@
  * bundled (without files that only people and compilers read), the program `gantry`, and its user.
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { SCRIPT_NAMES } from '../../cli/scripts/script-line.ts';
 import { PLUGIN, QUICKSTART } from '../../command/mod.ts';
 import { build } from '../build.ts';
@@ -39,14 +39,21 @@ export interface Contents {
   readonly gantry: readonly TarEntry[];
 }
 
-/** Builds the sources into `scratch`, which is emptied first, and reads the packages they need. */
-export async function imageContents(scratch: string): Promise<Contents> {
+/**
+ * Builds the sources into `scratch`, which is emptied first, and reads the packages they need.
+ * `base` has the `node_modules` with native code; `below` is what the lowest layer holds.
+ */
+export async function imageContents(
+  scratch: string,
+  base = root,
+  below = [ownNode()],
+): Promise<Contents> {
   rmSync(scratch, { recursive: true, force: true });
-  await build(scratch, [...nativePackages(), ownNode()]);
+  await build(scratch, [...nativePackages(base), ...below]);
   const { version, license } = manifestIn();
   return {
     version,
-    packages: packageEntries(),
+    packages: packageEntries(base),
     gantry: [
       ...filesBelow(scratch).map((path) => copied(path, `app/dist/${relative(scratch, path)}`)),
       copied(join(root, 'LICENSE'), 'app/LICENSE'),
@@ -93,16 +100,25 @@ function scripts(): TarEntry[] {
 }
 
 /** The files of the packages that are not bundled. */
-export function packageEntries(): TarEntry[] {
-  const packages = [...packagesBeside(), ...nativePackages()];
-  return packages.flatMap(({ name }) => packageFiles(`node_modules/${name}`));
+export function packageEntries(base = root): TarEntry[] {
+  return [
+    ...packagesBeside().flatMap(({ name }) => packageFiles(root, name)),
+    ...nativePackages(base).flatMap(({ name }) => packageFiles(base, name)),
+  ];
 }
 
-function packageFiles(folder: string): TarEntry[] {
-  const files = filesBelow(join(root, folder)).filter((path) => {
-    return needed.test(path.slice(path.lastIndexOf('/') + 1));
-  });
-  return files.map((path) => copied(path, `app/${relative(root, path)}`));
+function packageFiles(base: string, name: string): TarEntry[] {
+  return filesBelow(join(base, 'node_modules', name))
+    .filter((path) => needed.test(basename(path)))
+    .map((path) => copied(path, `app/${relative(base, path)}`));
+}
+
+/** The lowest layer without its libraries. `program` is the file of Node. */
+export function nodeEntries(program: string): TarEntry[] {
+  return [
+    copied(program, NODE.slice(1), 0o755),
+    ...SHELLS.map((name) => link(`bin/${name}`, `/app/bin/${name}`)),
+  ];
 }
 
 function filesBelow(folder: string): string[] {
@@ -118,7 +134,7 @@ export function copied(from: string, path: string, mode = 0o644): TarEntry {
   return { path, mode, content: { kind: 'file', bytes: readFileSync(from) } };
 }
 
-function written(path: string, text: string, mode = 0o644): TarEntry {
+export function written(path: string, text: string, mode = 0o644): TarEntry {
   return { path, mode, content: { kind: 'file', bytes: Buffer.from(text) } };
 }
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { root } from '../tree.ts';
 import { type Image, imageArchive } from './archive.ts';
 import { imageConfig } from './config.ts';
-import { copied, imageContents, link, NODE, SHELLS } from './contents.ts';
+import { copied, imageContents, nodeEntries } from './contents.ts';
 import { sharedLibraries } from './shared-libraries.ts';
 import type { TarEntry } from './tar.ts';
 
@@ -44,8 +44,7 @@ async function main(): Promise<void> {
 function node(addOns: readonly string[]): TarEntry[] {
   const libraries = sharedLibraries(process.execPath, addOns);
   return [
-    copied(process.execPath, NODE.slice(1), 0o755),
-    ...SHELLS.map((name) => link(`bin/${name}`, `/app/bin/${name}`)),
+    ...nodeEntries(process.execPath),
     ...libraries.map((path) => copied(path, path.slice(1), 0o755)),
   ];
 }

@@ -29,14 +29,14 @@ function component(shipped: Shipped) {
     ...(form === 'runtime'
       ? // Databases of vulnerabilities know Node by its CPE.
         { type: 'application', ...identity(shipped, 'generic'), cpe: cpeOfNode(shipped.version) }
-      : { type: 'library', ...identity(shipped, 'npm') }),
+      : { type: 'library', ...identity(shipped, form === 'system' ? 'deb/debian' : 'npm') }),
     ...(sha512 !== undefined && { hashes: [{ alg: 'SHA-512', content: sha512 }] }),
     properties: [{ name: 'gantry:form', value: form }],
   };
 }
 
-function identity({ name, version, licence }: Product, type: 'npm' | 'generic') {
-  const purl = `pkg:${type}/${name.replace('@', '%40')}@${version}`;
+function identity({ name, version, licence }: Product, type: 'npm' | 'generic' | 'deb/debian') {
+  const purl = `pkg:${type}/${name.replace('@', '%40')}@${encodeURIComponent(version)}`;
   return { 'bom-ref': purl, name, version, purl, licenses: [{ expression: licence }] };
 }
 

@@ -3,14 +3,17 @@
  * here depends on the folder of the checkout or on the time, so that builds can be compared.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { root } from '../tree.ts';
 
 export interface Shipped {
   readonly name: string;
   readonly version: string;
-  /** `bundled` is inside of our files, `beside` in `node_modules`, `runtime` runs them. */
-  readonly form: 'bundled' | 'beside' | 'runtime';
+  /**
+   * `bundled` is inside of our files, `beside` in `node_modules`, `runtime` runs them,
+   * and `system` is a package of Debian.
+   */
+  readonly form: 'bundled' | 'beside' | 'runtime' | 'system';
   /** An SPDX expression. */
   readonly licence: string;
   /** Its files with licence and notices, one after another. */
@@ -27,8 +30,15 @@ interface Manifest {
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-interface Lock {
-  readonly packages: Readonly<Record<string, { readonly integrity?: string }>>;
+export interface Lock {
+  readonly packages: Readonly<Record<string, Locked>>;
+}
+
+interface Locked extends Pick<Manifest, 'version' | 'optionalDependencies'> {
+  readonly integrity?: string;
+  readonly os?: readonly string[];
+  readonly cpu?: readonly string[];
+  readonly libc?: readonly string[];
 }
 
 const LICENCE_FILE = /^(?:(?:un)?licen[cs]e|copying|notice)/i;
@@ -37,7 +47,7 @@ const LICENCE_SECTION = /^#+ Licen[cs]e\s*\n([^#]+)/im;
 
 /** `package.json` of a folder of the checkout, by default our own. */
 export function manifestIn(folder = ''): Manifest {
-  return JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as Manifest;
+  return JSON.parse(readFileSync(resolve(root, folder, 'package.json'), 'utf8')) as Manifest;
 }
 
 /** The packages that these files belong to; `files` are absolute and have no links in them. */
@@ -62,11 +72,11 @@ export function packagesBeside(): Shipped[] {
   return installedOf(namesBeside()).map((folder) => shipped(folder, 'beside', lock));
 }
 
-/** The native code of `packagesBeside` for this machine. It is under the licence of its package. */
-export function nativePackages(): Shipped[] {
+/** The native code of `packagesBeside` in `node_modules` of `base`. It has its package's licence. */
+export function nativePackages(base = root): Shipped[] {
   const lock = readLock();
   return packagesBeside().flatMap(({ name, licenceText }) => {
-    const folders = installedOf(dependenciesOf(manifestIn(`node_modules/${name}`)));
+    const folders = installedOf(dependenciesOf(manifestIn(`node_modules/${name}`)), base);
     return folders.map((folder) => shipped(folder, 'beside', lock, licenceText));
   });
 }
@@ -95,19 +105,20 @@ function dependenciesOf({ dependencies, optionalDependencies }: Manifest): strin
 }
 
 /** Optional packages may be missing. */
-function installedOf(names: readonly string[]): string[] {
+function installedOf(names: readonly string[], base = root): string[] {
   return names
-    .map((name) => `node_modules/${name}`)
-    .filter((folder) => existsSync(join(root, folder, 'package.json')));
+    .map((name) => join(base, 'node_modules', name))
+    .filter((folder) => existsSync(join(folder, 'package.json')));
 }
 
 function shipped(folder: string, form: Shipped['form'], lock: Lock, inherited = ''): Shipped {
   const { name, version, license } = manifestIn(folder);
-  const licenceText = licenceTextIn(join(root, folder)) || inherited;
+  const licenceText = licenceTextIn(resolve(root, folder)) || inherited;
   if (license === undefined || licenceText === '') {
     throw new Error(`Cannot ship ${name} ${version}: it names no licence, or has no file with one`);
   }
-  const [, digest] = /^sha512-(\S+)/.exec(lock.packages[folder]?.integrity ?? '') ?? [];
+  const locked = lock.packages[folder] ?? lock.packages[`node_modules/${name}`];
+  const [, digest] = /^sha512-(\S+)/.exec(locked?.integrity ?? '') ?? [];
   const sha512 =
     digest === undefined ? {} : { sha512: Buffer.from(digest, 'base64').toString('hex') };
   return { name, version, form, licence: license, licenceText, ...sha512 };
@@ -123,6 +134,6 @@ function licenceTextIn(folder: string): string {
   return textsOf(LICENCE_FILE).join('\n\n') || inReadme.trim();
 }
 
-function readLock(): Lock {
+export function readLock(): Lock {
   return JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as Lock;
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { CommandError } from '../../command/mod.ts';
 import type { PodLine } from '../../local/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
-import { absentOf, findAbsence } from './absent-brokers.ts';
+import { absentOf, doubtNotFound, findAbsence } from './absent-brokers.ts';
 
 const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({
   name,
@@ -51,5 +52,18 @@ test.each([
     });
     expect(told === undefined).toBe(sentence === undefined);
     expect(told ?? '').toContain(sentence ?? '');
+  }),
+);
+
+test.each([
+  [0, undefined, 'Unreachable'],
+  [1, undefined, 'NotFound'],
+  [0, Object.assign(new Error('ENOENT'), { syscall: 'open' }), 'NotFound'],
+])('with %i brokers, "not found" with the cause %s ends as %s', (brokers, cause, exit) =>
+  simulated(1, async (runtime) => {
+    await using cluster = await FakeCluster.start(runtime, brokers);
+    const target = { addresses: [cluster.nameServers], state: '/there/is/none' };
+    const error = new CommandError('NotFound', 'There is no such thing', { cause });
+    expect(await doubtNotFound(error, runtime, target)).toMatchObject({ exit });
   }),
 );

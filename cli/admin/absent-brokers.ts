@@ -1,4 +1,4 @@
-/** Explains why an existing topic may not be found: the brokers that have it are not running. */
+/** Explains why something that exists may not be found: the brokers that have it are not running. */
 import { Admin } from '../../client/mod.ts';
 import { CommandError, type HintCluster, hint } from '../../command/mod.ts';
 import { type ClusterStatus, clustersOf, findSupervisor } from '../../local/mod.ts';
@@ -17,12 +17,26 @@ export async function findAbsence(
   runtime: Runtime,
   target: TargetCluster,
 ): Promise<string | undefined> {
-  try {
-    return (await findStopped(target)) ?? (await findEmpty(runtime, target));
-  } catch (error) {
-    if (error instanceof NetworkError || error instanceof CommandError) return undefined;
-    throw error;
-  }
+  const stopped = await findStopped(target).catch(withoutAnswer);
+  return stopped ?? (await findEmpty(runtime, target).catch(withoutAnswer));
+}
+
+/** While no broker runs, "not found" says nothing about a group, a message or a user. */
+export async function doubtNotFound(
+  error: unknown,
+  runtime: Runtime,
+  target: TargetCluster,
+): Promise<unknown> {
+  if (!(error instanceof CommandError) || error.exit !== 'NotFound') return error;
+  const isLocalFile = error.cause instanceof Error && 'syscall' in error.cause;
+  const absence = isLocalFile ? undefined : await findEmpty(runtime, target).catch(withoutAnswer);
+  if (absence === undefined) return error;
+  return new CommandError('Unreachable', `${error.message}\n${absence}`, { cause: error });
+}
+
+function withoutAnswer(error: unknown): undefined {
+  if (error instanceof NetworkError || error instanceof CommandError) return undefined;
+  throw error;
 }
 
 /** Local clusters know which brokers should be running. */
@@ -45,7 +59,7 @@ async function findEmpty(
   const { brokers } = await admin.clusterInfo();
   return brokers.size > 0
     ? undefined
-    : `No broker has registered with ${addresses.join(', ')}: no topic can be found there now`;
+    : `No broker has registered with ${addresses.join(', ')}: nothing can be found there now`;
 }
 
 /** The brokers of a local cluster that are not serving. */

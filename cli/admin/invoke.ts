@@ -8,7 +8,7 @@ import type { Facts, Log, Runtime, Timer } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { localSecurity, securityIn } from '../connect-as.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
-import { findAbsence } from './absent-brokers.ts';
+import { doubtNotFound, findAbsence } from './absent-brokers.ts';
 import { explained } from './error-advice.ts';
 import type { Invocation } from './invocation.ts';
 import { chooseNameServers, type NameServerOptions } from './name-server-choice.ts';
@@ -41,7 +41,9 @@ export async function invoke(
   const target = { addresses: choice.addresses, state: options.state };
   const { runtime } = invocation;
   const withAdvice = async (error: unknown): Promise<unknown> => {
-    if (!isTopicMissing(error)) return explained(error, choice, invocation.gantry);
+    if (!isTopicMissing(error)) {
+      return doubtNotFound(explained(error, choice, invocation.gantry), runtime, target);
+    }
     const [absence, near] = await Promise.all([
       findAbsence(runtime, target),
       findNearTopic(runtime, choice.addresses, error),

@@ -7,11 +7,10 @@ import { root } from '../../tools/tree.ts';
 /** The last build of each release. */
 const commits = { '0.1.0': 'd2f7dcd', '0.2.0': 'd94bde4' };
 
+export type EarlierRelease = keyof typeof commits;
+
 /** Returns the new checkout. */
-export function checkOutEarlierRelease(
-  folder: string,
-  release: keyof typeof commits = '0.1.0',
-): string {
+export function checkOutEarlierRelease(folder: string, release: EarlierRelease = '0.1.0'): string {
   const [checkout, archive] = [join(folder, 'earlier'), join(folder, 'earlier.tar')];
   mkdirSync(checkout, { recursive: true });
   execFileSync('git', ['archive', '--output', archive, commits[release]], { cwd: root });

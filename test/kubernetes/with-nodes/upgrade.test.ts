@@ -1,12 +1,14 @@
 /**
- * The operator and a replicated cluster of release 0.1.0 get this version, and go back, under the load
- * of Java clients. Only in the long form.
+ * The operator and a replicated cluster of an earlier release get this version, and go back, under the
+ * load of Java clients.
  */
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { checkOutEarlierRelease } from '../../processes/earlier-release.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { byForm } from '../../form.ts';
+import { checkOutEarlierRelease, type EarlierRelease } from '../../processes/earlier-release.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { CLUSTER, run } from '../api-server.ts';
+import { plugin } from '../plugin.ts';
 import type { Application } from './applications.ts';
 import { ClosedShop, TOPIC } from './closed-shop.ts';
 import { Namespace, OPERATOR_CHART, SLOW_MS } from './namespace.ts';
@@ -20,13 +22,19 @@ spec:
   brokerSets: [{ name: main, replicas: 3, storage: { size: 1Gi }, update: { settle: 3s } }]
 `;
 
+const RELEASES = byForm<EarlierRelease[]>({
+  quick: ['0.2.0'],
+  gate: ['0.2.0'],
+  long: ['0.2.0', '0.1.0'],
+});
+
 let shop: ClosedShop;
 let scratch: Scratch;
 let application: Application;
 
-beforeAll(async () => {
+async function install(release: EarlierRelease): Promise<void> {
   scratch = new Scratch();
-  const earlier = checkOutEarlierRelease(scratch.path);
+  const earlier = checkOutEarlierRelease(scratch.path, release);
   await run('npm', ['--prefix', earlier, 'run', 'image']);
   shop = await ClosedShop.start(3);
   await run(CLUSTER, ['load-image', '--name', shop.nodes.name, join(earlier, 'dist/image.tar')]);
@@ -37,12 +45,7 @@ beforeAll(async () => {
   await shop.converged('rmqt', 'ledger');
   const nameServers = shop.nameServer('it');
   application = await shop.applications.start({ name: 'orders', place: 'inside', nameServers });
-});
-
-afterAll(async () => {
-  await shop[Symbol.asyncDispose]();
-  scratch[Symbol.dispose]();
-});
+}
 
 /** Returns the statuses that asked for a person. */
 async function change(what: string, helm: readonly string[]) {
@@ -69,23 +72,33 @@ async function order(): Promise<string[]> {
     .map(({ name }) => name.split('-')[1] ?? '');
 }
 
-test('an upgrade replaces the components in order, and asks for nobody', async () => {
-  expect(await change('upgrade', ['upgrade', 'gantry-operator', OPERATOR_CHART])).toEqual([]);
-  expect((await order()).join(' ')).toBe(
-    'nameserver nameserver controller controller controller main main main',
-  );
-  expect(shop.applications.refused).toEqual([]);
-});
+describe.each(RELEASES)('from %s', (release) => {
+  beforeAll(() => install(release));
 
-test('so does the rollback', async () => {
-  expect(await change('rollback', ['rollback', 'gantry-operator'])).toEqual([]);
-  expect((await shop.require('rmq', 'it'))['status'].version).toBe('0.1.0');
-});
+  afterAll(async () => {
+    await shop[Symbol.asyncDispose]();
+    scratch[Symbol.dispose]();
+  });
 
-test('a new consumer gets every acknowledged message', async () => {
-  await application.end();
-  const life = { name: 'reader', nameServers: shop.nameServer('it'), senders: 0 };
-  const reader = await shop.applications.start({ ...life, place: 'inside' });
-  await reader.receives(shop.applications.acknowledged);
-  expect(shop.applications.acknowledged.length).toBeGreaterThan(1000);
+  test('an upgrade replaces the components in order, and asks for nobody', async () => {
+    expect(await change('upgrade', ['upgrade', 'gantry-operator', OPERATOR_CHART])).toEqual([]);
+    expect((await order()).join(' ')).toBe(
+      'nameserver nameserver controller controller controller main main main',
+    );
+    expect(shop.applications.refused).toEqual([]);
+  });
+
+  test('so does the rollback', async () => {
+    expect(await plugin(shop.nodes, ['storage-version', 'v1alpha1'])).toMatchObject({ code: 0 });
+    expect(await change('rollback', ['rollback', 'gantry-operator'])).toEqual([]);
+    expect((await shop.require('rmq', 'it'))['status'].version).toBe(release);
+  });
+
+  test('a new consumer gets every acknowledged message', async () => {
+    await application.end();
+    const life = { name: 'reader', nameServers: shop.nameServer('it'), senders: 0 };
+    const reader = await shop.applications.start({ ...life, place: 'inside' });
+    await reader.receives(shop.applications.acknowledged);
+    expect(shop.applications.acknowledged.length).toBeGreaterThan(1000);
+  });
 });

@@ -44,7 +44,7 @@ export interface OperatorOptions {
   readonly version: string;
   /** The options of each role, for the keys in its file. */
   readonly keys: RoleKeys;
-  /** Registry for its metrics; a new one by default. */
+  /** The registry for the operator's metrics; a new one by default. */
   readonly registry?: MetricsRegistry;
 }
 
@@ -54,13 +54,13 @@ export interface Operator extends AsyncDisposable {
   readonly registry: MetricsRegistry;
   /** Rejects when the lease was lost: the process may not act any more and has to end. */
   readonly ended: Promise<void>;
-  /** Whether its caches are complete. It acts only while it also leads. */
+  /** Whether the caches are complete. The operator acts only while it also leads. */
   ready(): boolean;
   /** Waits for running reconciles and releases the lease. */
   close(): Promise<void>;
 }
 
-/** Resolves once it serves its management port; from then on it works, or waits to lead. */
+/** Resolves once the management port is served. The operator then works, or waits to lead. */
 export async function startOperator(
   runtime: Runtime,
   config: OperatorConfig,

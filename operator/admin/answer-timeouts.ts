@@ -8,7 +8,7 @@ const TIMEOUT_MS = 2_000;
 const SHORT_TIMEOUT_MS = 500;
 /** A silent process gets the full time-out once in so many calls. */
 const FULL_EVERY = 10;
-/** Beyond this, the process that has been silent the longest gets the full time-out again. */
+/** With more silent processes, the one that has been silent the longest gets the full timeout again. */
 const SILENT_MAX = 1_000;
 
 export class AnswerTimeouts {

@@ -121,7 +121,7 @@ export function groupSettingsOf(config: GroupConfig): GroupSettings {
   };
 }
 
-/** `config` with `settings`; its other fields stay. */
+/** Returns `config` with `settings` applied; the other fields keep their values. */
 export function withSettings(config: GroupConfig, settings: GroupSettings): GroupConfig {
   return {
     ...withAttributes(config, settings.attributes),

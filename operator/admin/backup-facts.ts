@@ -1,21 +1,21 @@
 /** What a broker says about the backups of its group. Pure. */
 
 export interface BackupFacts {
-  /** Whether it has read the bucket since its start. */
+  /** Whether the broker has read the bucket since it started. */
   readonly isKnown: boolean;
   readonly last: LastBackup | undefined;
-  /** When the next one is due, or since when; undefined if none is planned. */
+  /** When the next backup is due, which may be in the past; undefined if none is planned. */
   readonly dueMs: number | undefined;
-  /** Why its last attempt failed. */
+  /** Why the last attempt at a backup failed. */
   readonly failure: string | undefined;
 }
 
 interface LastBackup {
   readonly timeMs: number;
   readonly bytes: number;
-  /** Every time since then can be restored. */
+  /** The group can be restored to any time from this one on. */
   readonly fromMs: number;
-  /** The last time before that which can be restored; undefined if there is no gap. */
+  /** The last time before `fromMs` that can be restored; undefined if there is no gap. */
   readonly gapMs: number | undefined;
 }
 

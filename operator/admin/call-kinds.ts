@@ -9,13 +9,13 @@ import type { ChangeAnswer, Refused } from './facts.ts';
 
 /** What one call works with. */
 export interface Clients {
-  /** Its requests are cancelled by `signal`. */
+  /** The requests of this client are cancelled by `signal`. */
   readonly admin: DirectAdmin;
-  /** Its requests are not, so that a switchover is not left half done. */
+  /** `signal` does not cancel this client, so that a switchover is not left half done. */
   readonly sites: DirectAdmin;
-  /** Nor are these, for the same reason. It has connections of its own. */
+  /** Not cancelled either, for the same reason. This client has its own connections. */
   readonly users: DirectAdmin;
-  /** Whether they have credentials. */
+  /** Whether the clients have credentials. */
   readonly signs: boolean;
   readonly runtime: Runtime;
   readonly signal: AbortSignal | undefined;
@@ -25,7 +25,7 @@ export interface Clients {
 type Work<A extends unknown[], T> = (clients: Clients, ...args: A) => Promise<T>;
 
 export interface Call<A extends unknown[], T> {
-  /** Only the leading operator may make it. */
+  /** Only the leading operator may make a call that changes something. */
   readonly isChange: boolean;
   readonly run: Work<A, T | undefined>;
 }
@@ -43,7 +43,7 @@ export function asks<A extends unknown[], T>(work: Work<A, T>): Call<A, T> {
   return { isChange: false, run };
 }
 
-/** A question of every reconcile. It waits less for a process that did not answer before. */
+/** A query that every reconcile makes. It waits less for a process that did not answer before. */
 export function polls<T>(
   work: (admin: DirectAdmin, address: string) => Promise<T>,
 ): Call<[address: string], T> {
@@ -61,13 +61,13 @@ export function polls<T>(
   };
 }
 
-/** A refusal has the words of the server. */
+/** A refusal is returned with the server's own message. */
 export function changes<A extends unknown[]>(work: Work<A, unknown>): Call<A, ChangeAnswer> {
   const done = (clients: Clients, ...args: A) => work(clients, ...args).then(() => 'done' as const);
   return changesMany(done, (refusal) => refusal.remark || refusal.message);
 }
 
-/** For several requests, so a refusal says which one it was. */
+/** For a change that takes several requests: a refusal says which request was refused. */
 export function changesMany<A extends unknown[], T>(
   work: Work<A, T>,
   reasonOf = (refusal: RemoteRefusal) => refusal.message,

@@ -1,10 +1,11 @@
 /**
  * The table of the calls that reconcilers make to running brokers, name servers and controllers, each
- * by the `host:port` of its pod. `ClusterAccess`, and what needs the leadership, are derived from it.
+ * by the `host:port` of its pod. `ClusterAccess` and the list of calls that only the leader may make
+ * are derived from this table.
  *
- * Invariant: a missing answer (no connection, too late, aborted) is `undefined`, which means
- * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
- * Every call has a short timeout, and takes a signal as its last argument.
+ * Invariant: a missing answer (no connection, too late, aborted) is `undefined`, which means unknown
+ * and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`. Every call
+ * has a short timeout, and takes a signal as its last argument.
  */
 import {
   AdminError,
@@ -48,7 +49,7 @@ type Methods = {
 };
 
 export interface ClusterAccess extends Methods, AsyncDisposable {
-  /** The same access for the servers of a closed cluster. It is closed together with this one. */
+  /** Access to the servers of a closed cluster, as `caller`. Closing this access closes both. */
   as(caller: Caller): ClusterAccess;
 }
 
@@ -105,7 +106,7 @@ export const CALLS = {
     return admin.forceElection(controller, { brokerName, brokerId, masterEpoch });
   }),
 
-  /** `'none'`: the broker has no second site. Only an elected one knows the role of its site. */
+  /** `'none'`: the broker has no second site. Only an elected broker knows its site's role. */
   siteOfBroker: polls<facts.Found<facts.BrokerSite>>(async (admin, address) => {
     const status = await admin.site.findStatus(address);
     return status === undefined ? NONE : { ...status, ...judgeSite(status) };
@@ -182,9 +183,9 @@ export const CALLS = {
     admin.deleteGroup(address, group),
   ),
 
-  /** Without passwords and rules. */
+  /** The users, without their passwords and rules. */
   users: asks(({ users }, address: string) => users.users(address)),
-  /** With its passwords, which a broker tells only to the user of the servers. */
+  /** A user with its passwords, which a broker tells only to the servers' own user. */
   findUser: asks(
     async ({ users }, address: string, name: string) =>
       (await users.findUser(address, name)) ?? NONE,
@@ -204,7 +205,7 @@ export const CALLS = {
     if (known.includes(group)) await users.forgetBrokerGroup(address, group);
   }),
 
-  /** Older brokers have none. */
+  /** Older brokers have no tenants. */
   tenants: asks(({ users }, address: string) => users.tenants(address)),
   tenantUse: asks(({ users }, address: string) => users.tenantUse(address)),
   putTenant: changes(({ users }, address: string, tenant: TenantChange & { name: string }) =>
@@ -216,7 +217,7 @@ export const CALLS = {
   /** Without actions, removes the grant. */
   putGrant: changes(({ users }, address: string, grant: Grant) => users.putGrant(address, grant)),
 
-  /** Everything stored on a broker: the proof that it is empty, or what is on it. */
+  /** Everything that a broker stores; an empty result proves that the broker is empty. */
   contents: asks(async ({ admin }, address: string): Promise<readonly facts.TopicContents[]> => {
     const stored = await readContents(admin, address, undefined);
     return withUnpulled(admin, address, await withDeletedGroups(admin, address, stored));
@@ -238,7 +239,7 @@ export const CALLS = {
    */
   copyMetadata: changesMany(async ({ admin, signal, signs, users }, route: facts.CopyRoute) => {
     const { from, to, exceptTopics = [], onlyAdds = false, isReturning = false } = route;
-    // Among groups that share users, a copy would count as a change, and reach them all.
+    // If the groups share users, a copy would count as a change and reach all groups.
     const needsUsers = signs && !(await users.sharesUsers(from, to));
     if (needsUsers) await users.copyUsers(from, to, signal, onlyAdds || isReturning);
     // Groups first: consumers rebalance as soon as there is a route to the new topic.

@@ -18,13 +18,13 @@ export function unreadBy(
 }
 
 /**
- * The stored messages of a topic that no group reads in its queues. Those that are in a lite topic of
- * a parent count there instead.
+ * Counts the stored messages of a topic whose queues no group reads. Messages that are also in a lite
+ * topic are left out, because they count in that lite topic.
  */
 export function unclaimedIn({ isLiteParent, light, queues }: TopicContents): number {
   const stored = storedIn(queues);
   if (isLiteParent !== true || light === undefined) return stored;
-  // The others were sent without a lite topic, or theirs has expired.
+  // What remains was sent without a lite topic, or its lite topic has expired.
   const received = queues.reduce((sum, { offsetMax }) => sum + offsetMax, 0);
   return Math.min(stored, Math.max(0, received - light.received));
 }
@@ -35,7 +35,7 @@ export function storedIn(queues: readonly QueueContents[]): number {
 
 type Light = NonNullable<TopicContents['light']>;
 
-/** By group. One that reads a queue only on other broker groups has read nothing of it here. */
+/** By consumer group. If a group reads a queue only on other broker groups, all of it is unread here. */
 export function unreadInLight(light: Light, elsewhere: readonly Light[]): Map<string, number> {
   const unread = new Map(light.unread);
   for (const [name, { messages, readers }] of light.queues ?? []) {

@@ -14,7 +14,7 @@ import { inBatches } from './in-batches.ts';
 /** The broker looks at each light queue, and may have millions. */
 const BACKLOG_TIMEOUT_MS = 20_000;
 
-/** Of all topics, unless `only` is given. */
+/** Reads the contents of all topics, unless `only` is given. */
 export async function readContents(
   admin: DirectAdmin,
   address: string,
@@ -104,7 +104,7 @@ export async function readInventory(admin: DirectAdmin, address: string): Promis
   };
 }
 
-/** Retries are always read from their start, and a queue of a static topic brings its offsets. */
+/** False for retry topics, which are read from the start, and static topics, which bring their offsets. */
 export function takesReaders({ isStatic, readQueues, topic, writeQueues }: TopicDetails): boolean {
   const hasQueues = readQueues > 0 && writeQueues > 0;
   return hasQueues && isStatic !== true && ['user', 'deadLetter'].includes(topicKind(topic, []));

@@ -34,7 +34,7 @@ export interface BrokerFacts {
   /** Offsets of the log, in bytes. */
   readonly offsetMin: number;
   readonly offsetMax: number;
-  /** Store time of the oldest message; the present if there is none. */
+  /** The store time of the oldest message; the current time if there are no messages. */
   readonly oldestMessageMs: number;
   /** False while the store refuses messages, as on a full disk. */
   readonly isWritable: boolean;
@@ -44,13 +44,13 @@ export interface BrokerFacts {
   readonly pending: PendingMessages;
   readonly backup?: BackupFacts;
   readonly tier?: TierFacts;
-  /** How many it keeps that the other site lacked at a promotion; absent if there are none. */
+  /** The number of kept messages that the other site lacked at a promotion; absent if none. */
   readonly lostMessages?: number;
 }
 
 /** Messages that a broker keeps for itself, until it delivers them to their topics. */
 export interface PendingMessages {
-  /** By their delay, such as `5m`. */
+  /** The number of delayed messages for each delay, such as `5m`. */
   readonly delayed: ReadonlyMap<string, number>;
   /** Messages with a delivery time. */
   readonly timed: number;
@@ -78,7 +78,7 @@ export interface ReplicaSet {
 
 export interface Replica {
   readonly id: number;
-  /** The address that it gives to clients. */
+  /** The address that the replica gives to clients. */
   readonly address: string;
   readonly isAlive: boolean;
   /** Whether it is in the SyncStateSet. */
@@ -136,9 +136,9 @@ export interface GroupSettings {
   readonly retryQueues: number;
   /** Absent when read: the defaults. Absent when written: the broker keeps what it has. */
   readonly retryPauses?: RetryPauses;
-  /** When written, an undefined value removes one, and those that are not named stay. */
+  /** When written, an undefined value removes its attribute; attributes that are not named stay. */
   readonly attributes?: Readonly<Record<string, string | undefined>>;
-  /** Only when read: after a rollback, the broker has the attributes of a canary but no canaries. */
+  /** Only when read. After a rollback, a broker keeps the canary attributes but ignores them. */
   readonly ignoresCanary?: true;
 }
 
@@ -153,31 +153,31 @@ export interface TopicContents {
   readonly queues: readonly QueueContents[];
   /** The store time of its newest message; absent if there is none, or the broker does not tell it. */
   readonly newestMs?: number;
-  /** Its `retention.hours`. */
+  /** The topic's `retention.hours`. */
   readonly retentionHours?: number;
-  /** Its keys are meant to stay, also after every group has read them. */
+  /** The keys of a compacted topic must stay, even after every group has read them. */
   readonly isCompacted?: boolean;
-  /** Its lite topics. All other light queues are in the topic `%LMQ%`, which has no queues. */
+  /** The topic's lite topics. Other light queues belong to `%LMQ%`, a topic without queues. */
   readonly light?: Omit<LightBacklog, 'topic'>;
-  /** Its type is `LITE`, so its messages are meant to be read from its lite topics. */
+  /** The topic has the type `LITE`: consumers are meant to read from its lite topics. */
   readonly isLiteParent?: boolean;
   /** What connected groups without offsets, such as broadcasting ones, have not pulled yet. */
   readonly unpulled?: ReadonlyMap<string, number>;
   /** Groups that were deleted and have left their offsets. */
   readonly deletedReaders?: readonly string[];
-  /** It holds the retries of a group that was deleted. */
+  /** The topic holds the retries of a group that was deleted. */
   readonly isOrphaned?: boolean;
 }
 
 /** The names that a broker group knows, and who reads what there. */
 export interface Inventory {
-  /** Of all kinds. */
+  /** The topics of all kinds. */
   readonly topics: ReadonlySet<string>;
   /** The consumer groups of users. */
   readonly groups: ReadonlySet<string>;
-  /** Those that have offsets, by topic. */
+  /** The consumer groups that have offsets, by topic. */
   readonly readers: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Those that have one in every queue, for each topic to which readers can be copied. */
+  /** The groups with an offset in every queue, for each topic to which readers can be copied. */
   readonly begun: ReadonlyMap<string, ReadonlySet<string>>;
   readonly light: readonly LightBacklog[];
 }
@@ -188,12 +188,12 @@ export interface Compared {
   readonly witnesses: readonly string[];
 }
 
-/** What only the broker at `address` has, and a person has given up. */
+/** What only the broker at `address` has, and a person has agreed to delete. */
 export interface Leftovers extends Compared {
   readonly topics: readonly string[];
   readonly groups: readonly string[];
   readonly users: readonly string[];
-  /** Its own name and those of the witnesses. */
+  /** The names of this broker group and of the witnesses. */
   readonly brokerNames: readonly string[];
   readonly nameServers: readonly string[];
   readonly clusterName: string;
@@ -216,7 +216,7 @@ interface Route {
 }
 
 export interface ReadersRoute extends Route {
-  /** Without it, all topics that `to` has. */
+  /** By default, all topics that `to` has. */
   readonly topic?: string;
 }
 

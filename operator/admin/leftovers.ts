@@ -22,12 +22,12 @@ export async function removeTopicsAndGroups(
     await admin.deleteRoute(nameServer, { topic, clusterName });
   };
   for (const topic of topics) {
-    // Somebody may be creating it right now, on one group after another.
+    // Somebody may be creating the topic right now, on one broker group after another.
     const found = await Promise.all(witnesses.map((at) => admin.findTopic(at, topic)));
     if (found.some((one) => one !== undefined)) continue;
     // A name server that does not answer now loses the topic with its next restart.
     const forgetAll = () => Promise.allSettled(nameServers.map((at) => forget(at, topic)));
-    // Before, because nothing is repeated for a deleted topic; after, in case it was registered again.
+    // Before, as a retry skips deleted topics; and after, as the topic may be registered again.
     await forgetAll();
     await admin.deleteTopic(address, topic);
     await forgetAll();
@@ -67,7 +67,7 @@ export async function leftoverUsers(
   return found.flat();
 }
 
-/** The calls that would make the user as the witnesses have it. */
+/** Returns the calls that would make the user equal to the user on the witnesses. */
 async function changesOf(
   users: DirectAdmin,
   name: string,

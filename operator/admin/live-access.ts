@@ -21,7 +21,7 @@ interface Opened {
   readonly close: () => Promise<unknown>;
 }
 
-/** By the text of their caller. Shared by all of them. */
+/** The open accesses, by the text of their caller. All accesses share this map. */
 type Callers = Map<string, Opened & { readonly usedMs: number }>;
 
 /** Access to running processes; close it by disposing of it. */

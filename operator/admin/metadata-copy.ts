@@ -63,7 +63,7 @@ export async function copyTopics(
   return wanted.filter(({ topic }) => after.has(topic)).length;
 }
 
-/** With fewer queues, the messages in the others would be hidden. */
+/** A topic never loses queues here, because the messages in the removed queues would be hidden. */
 function withQueuesOf(
   topic: TopicSettings,
   before: Pick<TopicSettings, 'readQueues' | 'writeQueues'> = topic,
@@ -75,7 +75,7 @@ function withQueuesOf(
   };
 }
 
-/** With more queues, the messages of a key would be in two: out of order, and compacted apart. */
+/** More queues would split the messages of one key over two queues, which breaks order and compaction. */
 export function staysInPlace(topic: TopicSettings): boolean {
   return isOrdered(topic) || topic.attributes['cleanup.policy'] === 'COMPACTION';
 }

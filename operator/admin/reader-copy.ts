@@ -1,10 +1,10 @@
 /**
- * Gives the readers that one broker knows an offset in each queue of another, or of itself. Without
- * one, a broker takes them for new groups, which may begin at the end.
+ * Gives the readers that one broker knows an offset in each queue of another broker, or of the same. A
+ * broker treats a reader without an offset as a new group, which may begin at the end.
  *
  * Bounds: a topic that lacks nothing costs no call of its own, so a copy that ran out of time gets
- * further the next time. A copy for one topic reads no other topics or offsets, because thousands
- * of such copies may follow each other.
+ * further the next time. A copy for one topic reads no other topics or offsets, because thousands of
+ * such copies may follow each other.
  */
 import {
   type CommittedOffset,

@@ -3,8 +3,8 @@ import type { TopicDetails, TopicUpdate } from '../../client/mod.ts';
 import type { TopicSettings } from './facts.ts';
 
 /**
- * These decide how messages are stored: a broker refuses to set them again, even to the same value.
- * Each has the value that a topic without it has.
+ * These attributes decide how messages are stored, so a broker refuses to set them again, even to the
+ * same value. The values here are the defaults.
  */
 export const FIXED_ATTRIBUTES: ReadonlyMap<string, string> = new Map([
   ['queue.type', 'SimpleCQ'],

@@ -2,9 +2,10 @@
  * Decides for each group of a broker set which options for backups and for a restore it gets. Brokers
  * do the work themselves. Pure.
  *
- * Invariant: only the groups that a set begins with are restored, and each at most once. Its file has
- * the options of the restore until its first broker has started, and until then it has no other broker.
- * So no empty broker is elected, and a later empty volume is filled by the group, not from the bucket.
+ * Invariant: only the groups that a set begins with are restored, and each at most once. Until the
+ * first broker of a group has started, the group's file has the restore options and the group has no
+ * other broker. So no empty broker is elected, and a later empty volume is filled by the group, not
+ * from the bucket.
  */
 import {
   type BrokerSetSpec,
@@ -20,7 +21,7 @@ import type { BrokerFacts, ReplicaSet } from '../admin/mod.ts';
 import { controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { ObservedUnit } from '../workload/unit.ts';
 
-/** What is read of an observed broker group. */
+/** The fields of an observed broker group that this file reads. */
 export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 'claims'> {
   readonly index: number;
   readonly file: Properties | undefined;
@@ -36,7 +37,7 @@ export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 
 export interface GroupBucket {
   readonly id: string;
   readonly restore: GroupRestore | undefined;
-  /** For its `broker.conf`. */
+  /** The options for the group's `broker.conf`. */
   readonly properties: Properties;
 }
 
@@ -57,14 +58,14 @@ export function withBuckets<G extends Group>(
   spec: BrokerSetSpec,
 ): readonly G[] {
   if (spec.backup === undefined && spec.restore === undefined) return groups;
-  // The sets of a cluster share it, and a cluster that is created again gets another one.
+  // All sets of a cluster share this id. A cluster that is created again gets a new id.
   const id = (controllerOf(object) ?? object.metadata).uid.slice(0, ID_LENGTH);
   const { conditions = [], followed, groupStatus = [] } = object.status ?? {};
   const isNew =
     followed === undefined &&
     groupStatus.length === 0 &&
     !conditions.some(({ type }) => type === 'Restored');
-  // A restore with too few groups is refused, and a person then adds the others.
+  // A restore with too few groups is refused, and a person then adds the missing groups.
   const isBeginning = isNew || groupStatus.some(({ restore }) => restore === 'Restoring');
   return groups.map((group) => {
     const restore = spec.restore && restoreOf(group, isBeginning);

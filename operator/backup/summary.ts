@@ -1,4 +1,4 @@
-/** Sums up backups, restores and tiered storage: those of groups for their set, and of sets for their cluster. Pure. */
+/** Sums up backups, restores and tiered storage over a set's groups, and over a cluster's sets. Pure. */
 import {
   type BackupSummary,
   conditionTypes,
@@ -35,7 +35,7 @@ interface Component {
   readonly backups?: SetBackups;
 }
 
-/** The times that all can restore; none while one has no backup. */
+/** The times to which every part can be restored; none while a part has no backup. */
 export function summaryOf(each: readonly (BackupSummary | undefined)[]): BackupSummary {
   const lasts = each.flatMap((one) => one?.lastAt ?? []).toSorted();
   const froms = each.flatMap((one) => one?.restorableFrom ?? []).toSorted();
@@ -45,7 +45,7 @@ export function summaryOf(each: readonly (BackupSummary | undefined)[]): BackupS
   return { lastAt, ...(isShared && restorableFrom <= lastAt && { restorableFrom }) };
 }
 
-/** The worst of conditions of one type, with the messages of all that have its reason. */
+/** The worst of several conditions of one type, with the messages of all that share its reason. */
 export function worstOf<C extends StatedCondition<Type>>(conditions: readonly C[]): C | undefined {
   const rankOf = ({ reason }: C): number => WORST_FIRST.indexOf(reason);
   const [worst] = conditions.toSorted((one, other) => rankOf(one) - rankOf(other));

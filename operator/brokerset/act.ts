@@ -128,7 +128,7 @@ async function forceElection(action: ForceElection, acting: Acting): Promise<voi
   reportAnswer(answer, { ...action, reason: 'UncleanElection' }, acting);
 }
 
-/** `reason` is that of the event for a success. */
+/** `reason` is the reason of the event that reports a success. */
 function reportAnswer(
   answer: ChangeAnswer | undefined,
   { kind: action, message, reason }: { kind: string; message: string; reason: EventReason },
@@ -183,7 +183,7 @@ async function removeGroup(group: string, acting: Acting): Promise<void> {
   reportKeptObjects(group, acting);
 }
 
-/** At a standby they belong to the primary. */
+/** At a standby, the tiered objects belong to the primary. */
 function reportKeptObjects(group: string, { context, manifest, object, observed }: Acting): void {
   if (observed.site?.isFollowing === true) return;
   const was = object.status?.groupStatus?.filter(({ name }) => name === group) ?? [];
@@ -191,7 +191,7 @@ function reportKeptObjects(group: string, { context, manifest, object, observed 
   for (const event of keptObjectsEvents(was, why)) report(context, object, event);
 }
 
-/** Otherwise each change of users would miss the removed group. One group tells the others. */
+/** Otherwise each change of users would wait for the removed group. One group tells all other groups. */
 async function tellOtherGroups(removed: string, { observed, context }: Acting): Promise<boolean> {
   if (observed.site?.isFollowing === true) return true;
   const answers = await Promise.all(
@@ -202,7 +202,7 @@ async function tellOtherGroups(removed: string, { observed, context }: Acting): 
   return answers.length === 0 || answers.includes('done');
 }
 
-/** Groups, topics and then readers; the new group is opened only when it has all of them. */
+/** Copies consumer groups, topics and then readers. The new group opens only when it has them all. */
 async function copyMetadata(action: CopyMetadata, acting: Acting): Promise<void> {
   const { object, context, observed } = acting;
   const { from, to, exceptTopics, thenOpen } = action;
@@ -236,14 +236,14 @@ async function copyMetadata(action: CopyMetadata, acting: Acting): Promise<void>
   report(context, object, { reason: 'MetadataCopied', action: action.kind, message });
 }
 
-/** A group that is down must not keep a new one from taking its load. */
+/** Skips groups that are down: they must not keep a new group from taking over their load. */
 function sourcesOfReaders({ from, thenOpen, to }: CopyMetadata, observed: Observed): Set<string> {
   const target = observed.groups.find(({ name }) => name === to);
   const witnesses = thenOpen && target !== undefined ? witnessesOf(target, observed) : [];
   return new Set([from, ...witnesses.flatMap(({ inventory, name }) => (inventory ? name : []))]);
 }
 
-/** Returns whether that succeeded. */
+/** Returns whether the copy succeeded. */
 async function copyReaders(
   { from, leftovers, to }: Pick<CopyMetadata, 'from' | 'leftovers' | 'to'>,
   acting: Acting,
@@ -259,7 +259,7 @@ async function copyReaders(
   return false;
 }
 
-/** Returns whether none is left. */
+/** Returns true if no leftovers remain. */
 async function removeLeftovers(
   { kind: action, leftovers, to }: CopyMetadata,
   address: string,
@@ -273,7 +273,7 @@ async function removeLeftovers(
       action,
       message: `${to} returns on kept claims and ${what}`,
     });
-  // Before the deletion, because nobody could tell afterwards what an interrupted one has removed.
+  // Report first: after an interrupted deletion, nobody could tell what was removed.
   if (shown.length > 0) {
     context.log.warn('A returning broker group loses what no other has', { group: to, shown });
     tell('LeftoversRemoved', `loses what no other group has: ${showSome(shown)}`);

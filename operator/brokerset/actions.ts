@@ -51,7 +51,7 @@ const ofSet: Readonly<Record<SetAction['kind'], true>> = {
   StopGroup: true,
 };
 
-/** Whether only broker sets have such an action. */
+/** Whether the action is one that only broker sets have. */
 export function isOfSet(action: Action): action is SetAction {
   return Object.hasOwn(ofSet, action.kind);
 }
@@ -62,16 +62,16 @@ export interface CopyMetadata {
   readonly to: string;
   /** Topics that `to` has already. */
   readonly exceptTopics: readonly string[];
-  /** Whether `to` may be opened once it has them. */
+  /** Whether `to` may be opened after the copy. */
   readonly thenOpen: boolean;
   /** Set if `to` returns on kept claims: what a person has approved to delete first. */
   readonly leftovers?: {
     readonly topics: readonly string[];
     readonly groups: readonly string[];
     readonly users: readonly string[];
-    /** The same, for people. */
+    /** The same leftovers, described for people. */
     readonly shown: readonly string[];
-    /** The broker groups that it was compared with. */
+    /** The broker groups that `to` was compared with. */
     readonly witnesses: readonly string[];
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Steps that wait for a person. Each has a name that fits no later step, so an annotation that is
+ * Steps that wait for a person's approval. No later step has the same name, so an annotation that is
  * left behind approves nothing more. Pure.
  */
 import { annotations, type Metadata } from '../../manifest/mod.ts';

@@ -62,7 +62,7 @@ function serversOf(group: ObservedGroup, observed: Observed) {
   };
 }
 
-/** Consumers in the zone of a broker that is left out read from the master. */
+/** Leaves out brokers with an unknown id or zone; consumers in their zones read from the master. */
 function zonesOf({ brokers }: ObservedGroup): [id: number, zone: string][] {
   return brokers.flatMap(({ replica, zone }) => (replica && zone ? [[replica.id, zone]] : []));
 }

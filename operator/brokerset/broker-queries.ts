@@ -104,7 +104,7 @@ export async function queryControllers(
   return answers.find((answer) => answer !== undefined) ?? NO_LEADER;
 }
 
-/** What the brokers of a DLedger group say of it: a master, or else those that know none. */
+/** The state of a DLedger group, as its brokers report it. Prefers the newest answer with a master. */
 export async function queryDledgerGroup(
   name: string,
   brokers: readonly ObservedBroker[],
@@ -121,7 +121,7 @@ export async function queryDledgerGroup(
   return newestFirst.find(({ masterId }) => masterId !== undefined) ?? newestFirst[0];
 }
 
-/** Adds to a group without a working master what a forced election would do. */
+/** For a group without a working master, adds what a forced election would do. */
 export async function queryElection(
   group: ObservedGroup,
   leader: string | undefined,
@@ -165,7 +165,7 @@ export async function queryBroker(
   const settings = await access.brokerConfig(address, signal);
   const site =
     brokerSet.spec.site === undefined ? 'none' : await access.siteOfBroker(address, signal);
-  // Brokers of an earlier version have the number only in the status of their site.
+  // Older brokers report this number only in the status of their site.
   const lostMessages = facts.lostMessages ?? (site && lostAt(site));
   return {
     ...broker,
@@ -187,7 +187,7 @@ export function routesTo(brokerName: string, cluster: string, answers: Answers):
   return { asked: answers.length, answered: answered.length, leading: leading.length };
 }
 
-/** The group that is removed next, and those that return. */
+/** The group that is removed next, and the groups that return. */
 function movingGroups(groups: readonly ObservedGroup[]): ObservedGroup[] {
   const leaving = findLeavingGroup(groups);
   return groups.filter((group) => group === leaving || isReturning(group));
@@ -198,7 +198,7 @@ function isScaling(groups: readonly ObservedGroup[]): boolean {
   return movingGroups(groups).length > 0 || groups.some((it) => isUnopened(it) && isServing(it));
 }
 
-/** The messages on the groups that leave or return, and meanwhile what all groups know. */
+/** While the set scales, queries the topics of all groups, and the contents of the moving groups. */
 export async function queryContents(
   groups: readonly ObservedGroup[],
   { context: { access, signal } }: QueriedSet,
@@ -318,7 +318,7 @@ const SILENT = {
   inventory: undefined,
 };
 
-/** Undefined unless it answers, is a master and has the expected name and cluster. */
+/** Returns undefined unless the broker answers, is a master and has the expected name and cluster. */
 async function queryOtherGroup(
   { metadata: set }: LiveBrokerSet,
   { metadata, status }: LivePod,

@@ -26,7 +26,7 @@ export function inSyncMarks({ groups }: Observed): MarkInSync[] {
     });
 }
 
-/** Why the budget allows no eviction, whoever is in sync. `busy`: units of a rolling update. */
+/** Why the budget allows no eviction at all. `busy` names the units of a rolling update. */
 export function findFullBlock(
   group: ObservedGroup,
   observed: Observed,
@@ -41,7 +41,7 @@ export function findFullBlock(
   return { reason: 'TooFewLeft', message: whyUnknown(observed) };
 }
 
-/** Why nobody says which brokers of a group are in sync. */
+/** Why it is unknown which brokers of a group are in sync. */
 function whyUnknown({ brokerSet, leader }: Observed): string {
   if (isDledger(brokerSet.spec)) return 'no master says which brokers are in sync';
   if (leader !== undefined) return 'the controllers do not know its brokers yet';
@@ -49,7 +49,7 @@ function whyUnknown({ brokerSet, leader }: Observed): string {
   return 'no controller answers, so senders would wait for it. If the only controller was evicted, uncordon its node and evict the brokers first';
 }
 
-/** Why no broker of the group that is in sync may be evicted. */
+/** Why none of the group's in-sync brokers may be evicted. */
 export function findEvictionBlock(
   group: ObservedGroup,
   observed: Observed,
@@ -76,7 +76,7 @@ function findShortage(group: ObservedGroup, spec: BrokerSetSpec): Eviction | und
   return { reason: 'TooFewLeft', message };
 }
 
-/** Until its pod is ready, the controllers may mean the former pod of that name. */
+/** Until the pod is ready, the controllers' answer may be about the former pod of that name. */
 function counts({ membership, pod }: ObservedBroker): boolean {
   return membership?.isInSync === true && pod?.isReady === true;
 }

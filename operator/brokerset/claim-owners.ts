@@ -10,7 +10,7 @@ export interface MarkClaim {
   readonly claim: string;
   readonly uid: string;
   readonly owner: string;
-  /** Those that a StatefulSet gives to the claims that it makes. */
+  /** The labels that a StatefulSet gives to the claims that it makes. */
   readonly labels: Readonly<Record<string, string>>;
 }
 

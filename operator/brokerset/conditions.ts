@@ -1,6 +1,6 @@
 /**
- * The conditions of a broker set: those of every workload, and its own about replication and
- * drains. Pure.
+ * The conditions of a broker set: the ones that every workload has, and further ones about replication
+ * and drains. Pure.
  */
 
 import {
@@ -181,7 +181,7 @@ function isMasterless({ replicas }: ObservedGroup): boolean {
   return replicas !== undefined && replicas.masterId === undefined;
 }
 
-/** Whether fewer of its brokers are known to be in sync than the spec asks for. */
+/** Whether the group has fewer brokers known to be in sync than the spec asks for. */
 export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
   return holdsMessages(group) && (inSyncOf(group) ?? Infinity) < specOf(group, spec).replicas;
 }
@@ -261,27 +261,25 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
   return { type, status: 'True', reason: 'Degraded', message: `${message}, but ${late}` };
 }
 
-/** Whether it takes messages and name servers have routes to it. */
+/** Whether the group takes messages and name servers have routes to it. */
 export function isReadyGroup(group: ObservedGroup, plan: Plan): boolean {
   return takesMessages(group, plan) && !isMissingRoutes(group);
 }
 
-/** At a standby: from the primary. The link does not count, so that it holds up no change here. */
+/** A standby takes them from the primary. The link is ignored, so that it delays no change here. */
 function takesMessages(group: ObservedGroup, plan: Plan): boolean {
   const { role } = group.site ?? {};
   const isAllowed = role === 'standby' || (role !== 'waiting' && isOpen(group, plan));
   return isAllowed && isServing(group) && !lacksReplicas(group) && !isUnwritable(group);
 }
 
-/**
- * Whether its master refuses new messages, as with a full disk. Stored messages are still served.
- */
+/** Whether the master refuses new messages, as with a full disk. Stored messages are still served. */
 function isUnwritable({ facts, site }: ObservedGroup): boolean {
   // A standby never says that it is writable. The cluster's `StandbyReady` shows its full disk.
   return facts?.isWritable === false && site?.role !== 'standby';
 }
 
-/** Whether clients may write to it, according to its file and to its running broker. */
+/** Whether clients may write to the group, according to its file and to its running broker. */
 function isOpen({ name, file, settings }: ObservedGroup, { scaling }: Plan): boolean {
   const isFilled = file === undefined || writeAccessOf(file) !== 'Closed';
   const permission = settings?.['brokerPermission'];

@@ -48,7 +48,7 @@ export async function mayDeleteAtOnce(
   return !hasCluster(object, brokerSet, context) || (await losesBrokers(object, context));
 }
 
-/** For a set that `mayDeleteAtOnce`: whether its brokers still have tiered messages to delete. */
+/** Whether the brokers of a set that `mayDeleteAtOnce` still have tiered messages to delete. */
 export async function awaitsDiscard(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,
@@ -69,7 +69,7 @@ export async function awaitsDiscard(
   return isDue && !brokerSet.spec.suspend && !(await losesBrokers(object, context));
 }
 
-/** For a set that is deleted at once. */
+/** Reports the tiered objects that stay when a set is deleted at once. */
 export function reportKeptObjects(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,
@@ -84,7 +84,7 @@ const AT_ONCE = { isDeleting: true, skipsDrain: true };
 /** After this time, a deletion waits only for groups that can delete their objects. */
 const DISCARD_MS = 10 * 60_000;
 
-/** Whether its pods go, or stay without it, whatever the operator does. */
+/** Whether the set loses its pods, by deletion or by orphaning, whatever the operator does. */
 async function losesBrokers({ metadata }: LiveBrokerSet, context: Context): Promise<boolean> {
   if (metadata.finalizers?.some((one) => GARBAGE_COLLECTOR_FINALIZERS.includes(one)) === true) {
     return true;

@@ -26,7 +26,7 @@ export function eventsOf(before: BrokerSetStatus | undefined, after: BrokerSetSt
   ];
 }
 
-/** Elections need no operator, so it learns of them only by their result. */
+/** Elections happen without the operator, which sees only their results. */
 function findMasterChange(was: GroupStatus, group: GroupStatus): string | undefined {
   const { brokers = 0, master, masterEpoch = 0, members, name } = group;
   if (master === undefined || Math.max(brokers, members.length) < 2 || isNew({ was })) {

@@ -26,7 +26,7 @@ export function knownVolumes(
   const uids = claims.map(({ uid }) => uid);
   const [claim] = claims;
   if (claim === undefined) return { uids: known };
-  // The others have copied the messages from a broker that had them.
+  // One known claim is enough: the other brokers have copied the messages from its broker.
   if (uids.some((uid) => known.includes(uid))) return { uids: withUnknown(uids, brokers, known) };
   if (known.length === 0) return { uids: holders.some(hasMessages) ? uids : [] };
   const seen = listedNames(written[annotations.lossSeen.name]);
@@ -58,7 +58,7 @@ function hasMessages({ facts }: ObservedBroker): boolean {
   return facts !== undefined && facts.offsetMax > facts.offsetMin;
 }
 
-/** Whether its store has messages that are older than its claim, as after a restore. */
+/** Whether the broker's store has messages that are older than its claim, as after a restore. */
 function isRestored({ claims: [claim], facts }: ObservedBroker): boolean {
   return claim !== undefined && facts !== undefined && facts.oldestMessageMs < claim.createdAtMs;
 }

@@ -89,7 +89,7 @@ function lossesBefore(was: GroupStatus | undefined, nowMs: number): Losses | und
 
 interface Lost {
   readonly podUid: string;
-  /** The eviction message of its node. */
+  /** The eviction message of the pod's node. */
   readonly words: string | undefined;
 }
 

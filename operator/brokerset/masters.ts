@@ -19,7 +19,7 @@ export interface HandOver {
   readonly message: string;
 }
 
-/** Undefined if its pod cannot be reached. */
+/** Returns undefined if the broker's pod cannot be reached. */
 export function handOverOf({ group, pod }: ObservedBroker, why: string): HandOver | undefined {
   if (pod?.ip === undefined) return undefined;
   const address = formatAddress({ host: pod.ip, port: BROKER_PORT });
@@ -49,7 +49,7 @@ function isCaughtUp(
   return group.facts.offsetMax - facts.offsetMax <= requireBytes(spec.update.handover.maxLagBytes);
 }
 
-/** What the pod of `broker` waits for, if that is a master. */
+/** If `broker` is a master, the gates that its pod waits for before it is replaced. */
 export function successorGates(
   broker: ObservedBroker,
   group: ObservedGroup,
@@ -96,7 +96,7 @@ function isHandOverDue({ action, gates }: RollPlan, isEnabled: boolean): boolean
   return action.reason === 'Outdated' && (isEnabled || action.claim !== undefined);
 }
 
-/** A group is moved at most once in this many `update.settle`, so that one that moves back rests. */
+/** A group moves at most once in this many times `update.settle`, even if its master has moved back. */
 const REST_IN_SETTLES = 10;
 
 /**
@@ -125,7 +125,7 @@ export function planBalance(observed: Observed): HandOver | undefined {
   return undefined;
 }
 
-/** A replica never says that it is writable, so its disk decides. */
+/** A replica never reports that it is writable, so the use of its disk decides. */
 function hasRoom({ facts }: ObservedBroker, { brokerSet: { spec } }: Observed): boolean {
   return 100 * (facts?.diskUsed ?? 0) < spec.diskWatermarks.forceCleanAt;
 }

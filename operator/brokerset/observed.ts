@@ -34,15 +34,15 @@ export interface Routes {
 /** A broker of a group. It has the name of its pod. */
 export interface ObservedBroker extends ObservedUnit {
   readonly group: string;
-  /** 0: it says that it is the master. */
+  /** 0 if the broker says that it is the master. */
   readonly brokerId: number | undefined;
-  /** What the controllers know of it. */
+  /** What the controllers know of the broker. */
   readonly replica: Replica | undefined;
-  /** What it says about its store; undefined: no answer. */
+  /** What the broker says about its store; undefined: no answer. */
   readonly facts: BrokerFacts | undefined;
-  /** Only if it says that it is the elected broker of one of two sites. */
+  /** Present only if the broker says that it is the elected broker of one of two sites. */
   readonly site?: BrokerSite | undefined;
-  /** How many it keeps that the other site lacked at a promotion; absent if it does not say. */
+  /** The number of kept messages that the other site lacked at a promotion; absent if unknown. */
   readonly lostMessages?: number;
 }
 
@@ -56,7 +56,7 @@ export interface ObservedGroup extends ObservedUnit {
   readonly brokers: readonly ObservedBroker[];
   /** What the controllers know of the group; undefined if they do not answer or do not know it. */
   readonly replicas: ReplicaSet | undefined;
-  /** What a forced election would do; queried only while it has no master. */
+  /** What a forced election would do; queried only while the group has no master. */
   readonly preview?: ElectionPreview | undefined;
   /** What its master says about its store. */
   readonly facts: BrokerFacts | undefined;
@@ -70,7 +70,7 @@ export interface ObservedGroup extends ObservedUnit {
   /** Queried only while the set scales. */
   readonly topics: readonly TopicSettings[] | undefined;
   readonly inventory: Inventory | undefined;
-  /** Queried only for the group that is removed next, those that return, and a history that is due. */
+  /** Queried only for the next group to leave, returning groups, and histories due for a check. */
   readonly contents: readonly TopicContents[] | undefined;
   /** Queried only for a group that returns. */
   readonly leftoverUsers?: readonly string[] | undefined;
@@ -79,23 +79,23 @@ export interface ObservedGroup extends ObservedUnit {
   readonly bucket?: GroupBucket;
   /** With a second site. The elected broker of a standby counts as its master. */
   readonly site?: BrokerSite | undefined;
-  /** Of its elected broker at the other site; queried only at a standby, or while it leaves. */
+  /** The settings of the elected broker at the other site; queried at a standby, or during a removal. */
   readonly peerSettings?: Settings | undefined;
-  /** Of the same broker; queried only while the group leaves. */
+  /** The lost messages of that elected broker; queried only while the group leaves. */
   readonly peerLostMessages?: number;
-  /** What a broker of the group at the other site says; queried only while it has no master here. */
+  /** What a broker of the group at the other site says; queried only while no master is here. */
   readonly peerSite?: BrokerSite;
 }
 
 export interface ObservedSite {
   /** Whether the other site decides which groups there are. */
   readonly isFollowing: boolean;
-  /** It was the primary, and no broker confirms that it still is. */
+  /** This site was the primary, and no broker confirms that it still is. */
   readonly isInDoubt: boolean;
   readonly followed: BrokerSetStatus['followed'];
-  /** The indexes that the spec itself asks for, with commas. */
+  /** The group indexes that the spec itself asks for, separated by commas. */
   readonly written: string;
-  /** Of groups that only the primary has; undefined without a RocketMQCluster, which finds them. */
+  /** The indexes of groups that only the primary has. Only a RocketMQCluster finds them. */
   readonly newIndexes: readonly number[] | undefined;
   /** The groups that the other site lists; none while it does not answer. */
   readonly peerGroups: readonly string[];
@@ -105,7 +105,7 @@ export interface ObservedSite {
 export interface OtherGroup {
   readonly set: string;
   readonly name: string;
-  /** Of its master; undefined if none answers. */
+  /** The address of the group's master; undefined if no master answers. */
   readonly address: string | undefined;
   readonly inventory: Inventory | undefined;
   readonly takesMessages: boolean;
@@ -116,19 +116,19 @@ export interface Observed {
   readonly brokerSet: BrokerSet;
   /** The set is being deleted. It disappears when all its groups are gone. */
   readonly isDeleting: boolean;
-  /** It is deleted without a drain, and only waits until its tiered messages are deleted. */
+  /** The set is deleted without a drain, and only waits until its tiered messages are deleted. */
   readonly skipsDrain?: boolean;
-  /** Of its RocketMQCluster, or else its own. */
+  /** The UID of the set's RocketMQCluster, or else of the set itself. */
   readonly uid: string;
   readonly nowMs: number;
   readonly version: string;
   /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
   readonly keepsPods?: boolean | undefined;
-  /** host:port of each; undefined when the NameServer that the spec names does not exist. */
+  /** host:port of each name server; undefined if the NameServer that the spec names does not exist. */
   readonly nameServers: readonly string[] | undefined;
   /**
-   * host:port of each; undefined when the Controller that the spec names does not exist, and empty
-   * when it names none.
+   * host:port of each controller; undefined if the Controller that the spec names does not exist, and
+   * empty if the spec names none.
    */
   readonly controllers: readonly string[] | undefined;
   /** How long the Controller that the spec names waits for a heartbeat. */
@@ -137,7 +137,7 @@ export interface Observed {
   readonly leader: string | undefined;
   readonly areControllersRolling?: boolean;
   readonly site?: ObservedSite | undefined;
-  /** The groups that it has taken from a site that is removed since. */
+  /** The groups that the set took over from a second site that has since been removed. */
   readonly inherited?: BrokerSetStatus['followed'];
   /** By index. */
   readonly groups: readonly ObservedGroup[];
@@ -160,7 +160,7 @@ type FieldsOfBrokers =
   | 'replicas'
   | 'settings';
 
-/** The group as its clients see it. Without a master it does not answer, whatever its brokers do. */
+/** The group as clients see it. Without a master it counts as silent, even if its brokers answer. */
 export function groupOf(
   objects: GroupObjects,
   brokers: readonly ObservedBroker[],
@@ -182,7 +182,7 @@ export function groupOf(
   };
 }
 
-/** How many brokers it has, also while they are suspended; undefined if it never had any. */
+/** The group's number of brokers, even while they are suspended; undefined if it never had any. */
 export function brokerCount({ set, was }: Pick<ObservedGroup, 'set' | 'was'>): number | undefined {
   return set !== undefined && set.replicas > 0 ? set.replicas : was?.brokers;
 }
@@ -191,19 +191,19 @@ export type ReplicaSpec = Pick<BrokerSet['spec'], 'backup' | 'election' | 'repli
 
 type GroupState = Pick<ObservedGroup, 'isWanted' | 'set' | 'was'>;
 
-/** Whether it was removed, and only serves its tiered messages until they expire. */
+/** Whether the group was removed, and only serves its tiered messages until they expire. */
 export function servesHistory({ isWanted, was }: Omit<GroupState, 'set'>): boolean {
   return !isWanted && was?.drain?.step === 'History';
 }
 
-/** Whether its pods are repaired and get new templates. Most steps of a removal need neither. */
+/** Whether the group's pods are repaired and get new templates. Most steps of a removal need neither. */
 export function isLookedAfter({ isWanted, was }: Omit<GroupState, 'set'>): boolean {
   return isWanted || ['TimedOut', 'History', 'Discarding'].includes(was?.drain?.step ?? '');
 }
 
 /**
- * The brokers of a group that only serves its history; 0 if no history is kept. The open file of the
- * log, the offsets and the catalog are only on their volumes, so one broker needs backups.
+ * The number of brokers of a group that only serves its history; 0 if no history is kept. The open log
+ * file, the offsets and the catalog exist only on volumes, so a single broker needs backups.
  */
 export function historyReplicas(spec: ReplicaSpec): number {
   const { backup, replicas, tiering } = spec;
@@ -212,14 +212,14 @@ export function historyReplicas(spec: ReplicaSpec): number {
   return wanted > 0 && isDledger(spec) ? replicas : Math.min(wanted, replicas);
 }
 
-/** The spec as it applies to a group: one that is being removed keeps its number of brokers. */
+/** The spec as it applies to a group. A group that is being removed keeps its number of brokers. */
 export function specOf<Spec extends ReplicaSpec>(group: GroupState, spec: Spec): Spec {
   if (group.isWanted) return spec;
   const ofHistory = servesHistory(group) ? historyReplicas(spec) : 0;
   return { ...spec, replicas: ofHistory || (brokerCount(group) ?? spec.replicas) };
 }
 
-/** Whether it has any object in Kubernetes besides claims. */
+/** Whether the group has any object in Kubernetes besides claims. */
 export function hasObjects({
   set,
   brokers,

@@ -15,7 +15,7 @@ export interface LiveBrokerSet extends KubeObject {
   readonly status?: BrokerSetStatus;
 }
 
-/** Also those that are being deleted. */
+/** Includes sets that are being deleted. */
 export function otherSetsOf(
   { metadata: { uid, namespace } }: LiveBrokerSet,
   brokerSet: BrokerSet,

@@ -65,7 +65,7 @@ export interface PlannedGroup extends GroupShape {
 }
 
 export interface Plan extends WorkloadPlan<QuietAction, DisruptiveAction> {
-  /** What each group is to have in Kubernetes. */
+  /** The Kubernetes objects that each group should have. */
   readonly groups: readonly PlannedGroup[];
   readonly scaling: ScalingPlan;
   readonly replicas: ReplicaPlan;
@@ -284,7 +284,7 @@ function shapeOf(
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
   const { whenScaled } = spec.storage.retention;
   const groupSpec = specOf(group, spec);
-  // A group that is being removed keeps its brokers: nothing would make a change of them safe.
+  // A group that is being removed keeps its number of brokers: no check would make a change safe.
   const pods = replicas.pods.get(name) ?? brokerCount(group) ?? spec.replicas;
   return {
     index,

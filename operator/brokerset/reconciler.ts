@@ -100,8 +100,7 @@ async function reconcile(
   context: Context,
   options: WorkloadOptions,
 ): Promise<Outcome> {
-  // Its objects are deleted after it by the garbage collector; claims follow their retention
-  // policy.
+  // The garbage collector deletes the set's objects afterwards; claims follow their retention policy.
   const isDeleting = object.metadata.deletionTimestamp !== undefined;
   if (isDeleting && !isHeldForDrain(object)) return {};
   const read = readObject('BrokerSet', object);
@@ -157,7 +156,7 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
   reportMore: ({ object, context }, status) => {
     for (const event of eventsOf(object.status, status)) report(context, object, event);
   },
-  // An election may change no object, and the Service must follow it.
+  // The Service must follow elections, and an election may change no object that is watched.
   pollMs: ({ spec }) => (spec.advertise.target === 'Master' ? BUSY_MS : undefined),
   requeueAfterMs: ({ scaling: { blocked, waiting } }) => {
     if (blocked !== undefined) return BLOCKED_MS;

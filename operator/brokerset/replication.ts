@@ -55,13 +55,13 @@ export function inSyncOf({ brokers, replicas }: ObservedGroup): number | undefin
   return brokers.filter(({ membership }) => membership?.isInSync === true).length;
 }
 
-/** The number that its master requires before it takes messages. */
+/** The number of in-sync brokers that the master requires before it takes messages. */
 export function inSyncMin({ settings }: Pick<ObservedGroup, 'settings'>): number {
   return Number(settings?.['minInSyncReplicas'] ?? 1);
 }
 
 /**
- * Whether its master refuses messages although enough running brokers have its whole log. Controllers
+ * Whether the master refuses messages although enough running brokers have its whole log. Controllers
  * that have lost their data count no replica as in sync until all former brokers are back.
  */
 export function isHeldByControllers(group: ObservedGroup): boolean {
@@ -73,7 +73,7 @@ export function isHeldByControllers(group: ObservedGroup): boolean {
   return end > 0 && lacksReplicas(group) && copies.length >= inSyncMin(group);
 }
 
-/** Whether too few replicas are in sync for senders; unknown is not too few. */
+/** Whether too few replicas are in sync for senders; false if the number is unknown. */
 export function lacksReplicas(group: ObservedGroup): boolean {
   return (inSyncOf(group) ?? Number.POSITIVE_INFINITY) < inSyncMin(group);
 }

@@ -9,7 +9,7 @@ interface LiveController extends KubeObject {
   readonly status?: ControllerStatus;
 }
 
-/** A rolling update that is paused or has failed holds up nobody. */
+/** Brokers do not wait for a rolling update that is paused or has failed. */
 export function areControllersRolling({ metadata, spec }: BrokerSet, caches: Caches): boolean {
   const name = spec.controllers?.ref?.name;
   if (name === undefined) return false;

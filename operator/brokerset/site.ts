@@ -45,7 +45,7 @@ export async function queryPeer(
   return { ...group, peerSettings: settings, peerLostMessages: lostAt(peer) };
 }
 
-/** Without an elected broker, nobody here asks the other site. */
+/** Asks the other site directly, because without an elected broker no broker here does so. */
 export async function queryPeerSite(
   group: ObservedGroup,
   { brokerSet, context: { access, signal } }: QueriedSet,
@@ -58,7 +58,7 @@ export async function queryPeerSite(
   return brokerName === group.name && siteName === other.name ? { ...group, peerSite } : group;
 }
 
-/** The brokers know best. A set that has none yet asks its cluster, and only then the spec. */
+/** Takes the role from the brokers; without brokers from the cluster, and only then from the spec. */
 export function observeSite(
   groups: readonly ObservedGroup[],
   { object, brokerSet, context }: QueriedSet,
@@ -90,7 +90,7 @@ export function inheritedGroups({ object, brokerSet }: QueriedSet): Observed['in
     : undefined;
 }
 
-/** A group begins in the role that its site has then. One that ran before it had a site is a primary. */
+/** A new group begins in the current role of its site. A group that ran without a site is a primary. */
 export function siteProperties(
   { file, name }: ObservedGroup,
   { site }: Observed,

@@ -43,7 +43,7 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
   };
 }
 
-/** The limit of the status field: a very large set does not show all of its masters. */
+/** The size limit of the status field; a very large set does not show all its masters. */
 const MASTERS_CHARACTERS_MAX = 8192;
 
 function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): GroupStatus {

@@ -28,7 +28,7 @@ const ALL_RUNNING_MS = 15_000;
 /** A pod or node that restarts is back within this time. */
 const SOME_DOWN_MS = 60_000;
 
-/** Since when the controllers allow no master to serve; the last note stays while they do not answer. */
+/** Since when the controllers let no master serve. The last note stays while they do not answer. */
 export function noMasterSince(group: ObservedGroup, observed: Observed): string | undefined {
   const { replicas, was } = group;
   if (observed.brokerSet.spec.suspend || isNew(group)) return undefined;

@@ -15,7 +15,7 @@ import { backupsOfComponent, type SetBackups } from '../backup/summary.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { RenderedBy } from '../workload/rendered-by.ts';
 
-/** As the API server has them: an older CRD adds no defaults. */
+/** The fields as the API server has them: an older CRD adds no defaults. */
 export interface GivenSecurity {
   readonly tls?: RocketMQCluster['spec']['tls'];
   readonly brokerTls?: SecuritySpec['brokerTls'];
@@ -60,20 +60,20 @@ export interface LiveChild {
   readonly uid: string;
   readonly isDeleting: boolean;
   readonly release: Release;
-  /** Ready with its current spec. */
+  /** Whether the component is ready with its current spec. */
   readonly isReady: boolean;
   /** Ready, with no work left on its pods and all of one version: the next component may begin. */
   readonly isSettled: boolean;
   readonly phase: Phase | undefined;
-  /** Why it is not ready. */
+  /** Why the component is not ready. */
   readonly reason: string;
   readonly message: string;
   readonly stalled: { readonly reason: StalledReason; readonly message: string } | undefined;
-  /** Problems that a person has to solve; it may be ready all the same. */
+  /** Problems that a person has to solve; the component may still be ready. */
   readonly problems: readonly string[];
-  /** Why it would not survive the loss of a node or zone. */
+  /** Why the component would not survive the loss of a node or zone. */
   readonly risks: readonly string[];
-  /** What is under way in it. */
+  /** The work that is under way in the component. */
   readonly work: Work | undefined;
   readonly version: string | undefined;
   /** The number in its spec that `kubectl scale` changes. */
@@ -87,7 +87,7 @@ export interface LiveChild {
   readonly annotations: Readonly<Record<string, string>>;
   readonly security: GivenSecurity;
   readonly backups?: SetBackups;
-  /** Of a broker set: the prefix of its groups, and how many indexes are in use. */
+  /** Only for a broker set: the prefix of its groups, and how many indexes are in use. */
   readonly groupCount?: readonly [string, number];
 }
 
@@ -123,7 +123,7 @@ export function liveChild(component: LiveComponent): LiveChild {
   };
 }
 
-/** A Gateway may never answer. That must keep no cluster open, and hold up no upgrade. */
+/** A Gateway may never answer. Waiting for one must neither keep a cluster open nor delay an upgrade. */
 function concernsPods(work: Work | undefined): boolean {
   return work !== undefined && work.reason !== 'Exposing';
 }
@@ -217,14 +217,14 @@ function problemsOf(conditions: readonly Condition[]): string[] {
 
 const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies ConditionType[];
 
-/** The last ones count also for a newer spec, because a new spec moves no pod at once. */
+/** The last reported risks also count for a newer spec, because a new spec moves no pod at once. */
 function risksOf({ status }: LiveComponent): string[] {
   return (status?.conditions ?? [])
     .filter(({ type, status: is }) => SAFE.includes(type) && is !== 'True')
     .map(({ message }) => message);
 }
 
-/** Why it is not ready, including pending claims, without which there are no pods. */
+/** Why the component is not ready. Includes pending claims, because pods cannot start without them. */
 function messageOf(conditions: readonly Condition[], ready: Condition | undefined): string {
   if (ready === undefined) return 'it has no status yet';
   const volumes = conditions.find(({ type }) => type === 'VolumesReady');
@@ -254,14 +254,14 @@ function isStalledReason(reason: string): reason is StalledReason {
   return Object.hasOwn(conditionTypes.Stalled.reasons, reason);
 }
 
-/** Whether the cluster made it. */
+/** Whether the cluster has created the component. */
 export function isOwn(component: KubeObject, cluster: KubeObject): boolean {
   return controllerOf(component)?.uid === cluster.metadata.uid;
 }
 
 /**
- * Whether it was left behind by a cluster of the same name that was deleted with
- * `--cascade=orphan`: it has no owner, and may be adopted.
+ * Whether the component was left behind by a cluster of the same name that was deleted with
+ * `--cascade=orphan`. Such a component has no owner, and may be adopted.
  */
 export function isOrphan(component: KubeObject, cluster: KubeObject, label: string): boolean {
   const { name } = cluster.metadata;

@@ -16,7 +16,7 @@ import {
 } from '../../manifest/mod.ts';
 import type { Condition, KubeObject } from '../kube/mod.ts';
 
-/** As the API server has it: an older CRD adds no defaults. */
+/** A broker set as the API server has it: an older CRD adds no defaults. */
 export interface LiveSet extends KubeObject {
   readonly spec: Partial<BrokerSetSpec>;
   readonly status?: {

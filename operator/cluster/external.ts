@@ -23,7 +23,7 @@ import {
 import type { Stalled } from './plan.ts';
 
 export interface Exposure {
-  /** With what the components and the certificate need for outside clients. */
+  /** The cluster, plus what its components and its certificate need for outside clients. */
   readonly cluster: RocketMQCluster;
   /** The ports of pods that the Services lead to. */
   readonly podPorts: readonly number[];
@@ -91,7 +91,7 @@ export async function expose(
   };
 }
 
-/** A load balancer may outlive the request to delete it, so a closed cluster waits for its end. */
+/** A load balancer may outlive the request to delete it, so a closed cluster keeps `auth` until then. */
 function keepingAuth(cluster: RocketMQCluster, sets: readonly LiveSet[]): RocketMQCluster {
   const { spec } = cluster;
   if (sets.length === 0 || !sets.every(refusesStrangers)) return cluster;
@@ -167,7 +167,7 @@ function withAddresses(
 
 type SetTemplate = RocketMQCluster['spec']['brokerSets'][number];
 
-/** Other brokers have that port anyway. */
+/** Brokers with another `advertise.mode` have the group port anyway. */
 function withGroupPort(set: SetTemplate): SetTemplate {
   if (set.advertise?.mode !== 'PodIP') return set;
   return { ...set, config: { groupListenPort: String(GROUP_PORT), ...set.config } };

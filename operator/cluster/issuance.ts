@@ -1,6 +1,6 @@
 /**
- * Why cert-manager does not issue a Certificate. Its condition `Ready` stays true while the last
- * certificate is valid. A refusal is in `Issuing`, and what it waits for is only in its request.
+ * Finds out why cert-manager does not issue a Certificate. `Ready` stays true while the last
+ * certificate is valid. `Issuing` shows a refusal, and only the CertificateRequest shows a wait.
  */
 import { type Context, KubeError, type KubeObject, keyOf, resources } from '../kube/mod.ts';
 import { type AddOnCondition, currentConditions, wordsOf } from '../workload/add-on-conditions.ts';

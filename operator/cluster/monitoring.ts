@@ -124,7 +124,7 @@ function sentences(all: readonly { readonly message: string }[]): string {
   return all.map(({ message }) => message).join('\n');
 }
 
-/** For a reconcile that did not check monitoring. */
+/** The condition for a reconcile that did not check monitoring. */
 export const NOT_CHECKED: MonitoringCondition = monitoringCondition(
   'Unknown',
   'Unknown',

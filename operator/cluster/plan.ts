@@ -44,7 +44,7 @@ export type ClusterAction =
       readonly upgradeTo: string | undefined;
     }
   | { readonly kind: 'GiveTurn'; readonly child: LiveChild }
-  /** Lets it be deleted at once, with its messages. */
+  /** Allows the set to be deleted at once, with its messages. */
   | { readonly kind: 'SkipDrain'; readonly child: LiveChild }
   | { readonly kind: 'Remove'; readonly child: LiveChild };
 
@@ -57,7 +57,7 @@ export interface ClusterPlan {
   readonly actions: readonly ClusterAction[];
   /** `kind/name` of components that still have to be created or upgraded, in their order. */
   readonly waiting: readonly string[];
-  /** The component that they wait for, and its message. */
+  /** The component that the `waiting` ones wait for, with its message. */
   readonly heldBy: string | undefined;
   /** Unwanted sets that stay until another set serves. */
   readonly kept: readonly string[];
@@ -131,9 +131,7 @@ function specOf({ manifest }: Child): Spec {
   return manifest['spec'] as Spec;
 }
 
-/**
- * With `deletionPolicy: Delete` claims are deleted with their component, unless it says otherwise.
- */
+/** With `deletionPolicy: Delete`, claims are deleted with their component unless its spec keeps them. */
 function storageOf({ spec: { deletionPolicy } }: RocketMQCluster, spec: Spec): Spec {
   const storage = spec['storage'] as Spec | undefined;
   if (deletionPolicy !== 'Delete' || storage?.['ephemeral'] !== undefined) return {};
@@ -176,9 +174,9 @@ function planChildren(
 
 interface Step {
   readonly apply?: ClusterAction & { readonly kind: 'Apply' };
-  /** Whether it still has to be created or upgraded. */
+  /** Whether the component still has to be created or upgraded. */
   readonly isWaiting: boolean;
-  /** Whether it is up to date and ready, so that the next one may begin. */
+  /** Whether the component is up to date and ready, so that the next one may begin. */
   readonly isSettled: boolean;
 }
 
@@ -187,7 +185,7 @@ function planChild(child: Child, now: LiveChild | undefined, isFree: boolean): S
     const apply = { kind: 'Apply', child, isNew: true, upgradeTo: undefined } as const;
     return { ...(isFree ? { apply } : {}), isWaiting: !isFree, isSettled: false };
   }
-  // Created again once it is gone.
+  // The component is created again once it is gone.
   if (now.isDeleting) return { isWaiting: true, isSettled: false };
   const release = releaseOf(child);
   if (isSameRelease(release, now.release)) {

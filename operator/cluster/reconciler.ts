@@ -146,7 +146,7 @@ function nextReconcile(
   return stepMs < (outcome.requeueAfterMs ?? PERIOD_MS) ? { requeueAfterMs: stepMs } : outcome;
 }
 
-/** Empty while nothing may be changed. */
+/** Keeps the external Services and the Secrets. Returns nothing while no change is allowed. */
 async function keepAccess(
   object: LiveCluster,
   { manifest: cluster, children, isPaused, isDeleting }: Observed,
@@ -158,7 +158,7 @@ async function keepAccess(
   return { exposure, security: await secure({ ...securing, externalPorts: exposure.podPorts }) };
 }
 
-/** What no component waits for. Empty while nothing may be changed. */
+/** Keeps monitoring and the dashboard, which no component waits for, unless no change is allowed. */
 async function keepExtras(
   object: LiveCluster,
   { manifest, isPaused, isDeleting, version }: Observed,
@@ -262,7 +262,7 @@ function reportUpgrade(object: LiveCluster, now: ClusterStatus, { events }: Cont
   events.record(object, { type: 'Normal', reason: 'Upgraded', action: 'Upgrade', message });
 }
 
-/** If the spec of the cluster was applied before, somebody else has changed the number. */
+/** If the cluster's spec was applied before, somebody else has changed the component's size. */
 function reportUndoneScaling(
   object: LiveCluster,
   { manifest, children, version }: Observed,

@@ -18,7 +18,7 @@ export interface Kept<Status> {
   /** Whether pods could start with the Secrets. */
   readonly isAvailable: boolean;
   readonly problem?: Stalled | undefined;
-  /** What it waits for, although nobody has to act. */
+  /** What the step waits for, although nobody has to act. */
   readonly waiting?: string | undefined;
   readonly status?: Omit<NonNullable<Status>, 'mode'>;
   readonly requeueAfterMs?: number;

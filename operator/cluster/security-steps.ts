@@ -11,13 +11,13 @@ const [OPEN, MIDDLE, CLOSED] = [0, 1, 2];
 const TLS_MODES = ['Disabled', 'Permissive', 'Enforcing'] as const;
 
 export interface Steps {
-  /** With the modes that the components are to have now. */
+  /** The cluster with the modes that its components should have now. */
   readonly cluster: RocketMQCluster;
   /** Why these are not the wanted modes yet; undefined if they are. */
   readonly pending: string | undefined;
 }
 
-/** Whether the Secrets are there. Without them, running components are not changed to use them. */
+/** Whether the Secrets exist. Until they do, running components are not changed to use them. */
 export interface Available {
   readonly tls: boolean;
   readonly auth: boolean;
@@ -49,7 +49,7 @@ interface Facts {
 
 interface Step {
   readonly fields: Pick<RocketMQCluster['spec'], 'tls' | 'auth'>;
-  /** Only if it is not the wanted one. */
+  /** Present only while the mode is not the wanted mode. */
   readonly state?: string;
 }
 

@@ -29,13 +29,13 @@ import { keepIssuers } from './sign-in.ts';
 import { readSharedPassword } from './site-secret.ts';
 
 export interface Security {
-  /** With the modes that the components are to have now. */
+  /** The cluster with the modes that its components should have now. */
   readonly cluster: RocketMQCluster;
   readonly problem: Stalled | undefined;
   /** Why the cluster is not as its spec says yet. */
   readonly pending: string | undefined;
   readonly status: Pick<ClusterStatus, 'tls' | 'auth'>;
-  /** When a rotation goes on. */
+  /** The time until the next step of a rotation. */
   readonly requeueAfterMs: number;
 }
 

@@ -23,7 +23,7 @@ const KEYS_POLL_MS = 30_000;
 const KEYS_FILE = 'kubernetes.jwks';
 const ISSUER_FILE = 'kubernetes.issuer';
 
-/** Files for a Secret. One that could not be read is left out. */
+/** The files for a Secret. A file that could not be read is left out. */
 interface Files extends Pick<Kept<never>, 'problem' | 'waiting'> {
   readonly data?: Readonly<Record<string, string>>;
 }
@@ -69,7 +69,7 @@ export async function keepIssuers(securing: Securing): Promise<Kept<never>> {
   return { isAvailable: true, problem, waiting: own.waiting, requeueAfterMs: KEYS_POLL_MS };
 }
 
-/** Servers show certificates to each other too, so their authorities are trusted beside the clients'. */
+/** Servers show certificates to each other too, so the servers' authorities are trusted as well. */
 export async function keepClientAuthorities(
   securing: Securing,
   ofServers = '',

@@ -1,4 +1,4 @@
-/** The Secret that two sites share. The cluster's own Secrets take its content in the steps of a rotation. */
+/** The Secret that two sites share. Its content reaches the cluster's own Secrets by a rotation. */
 import type { KeyPair } from '../../runtime/mod.ts';
 import { findAuthority } from '../secrets/certificates.ts';
 import { passwordsIn } from '../secrets/passwords.ts';

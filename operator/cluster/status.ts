@@ -32,17 +32,17 @@ import type { Wait } from './upgrade-order.ts';
 export interface StatusFacts {
   readonly observed: Observed;
   readonly plan: ClusterPlan;
-  /** Why it does not get the version of the operator yet. */
+  /** Why the cluster does not get the operator's version yet. */
   readonly wait: Wait | undefined;
   /** Why the spec is invalid. */
   readonly unusable: ClusterPlan['stalled'];
   /** Undefined when monitoring was not checked. */
   readonly monitoring: MonitoringCondition | undefined;
-  /** Undefined when it was not checked. */
+  /** Undefined when security was not checked. */
   readonly security?: Pick<Security, 'pending' | 'status'> | undefined;
-  /** Undefined when it was not checked. */
+  /** Undefined when the external Services were not checked. */
   readonly exposure?: Pick<Exposure, 'pending' | 'address'> | undefined;
-  /** Undefined when it was not checked. */
+  /** Undefined when the dashboard was not checked. */
   readonly dashboard?: { readonly status: ClusterStatus['dashboard'] } | undefined;
   readonly site?: ClusterStatus['site'] | undefined;
   readonly before: ClusterStatus;
@@ -119,7 +119,7 @@ function commonVersion(children: readonly LiveChild[]): string | undefined {
 }
 
 /**
- * The cluster's version when some components name their own. Without it the cluster would look
+ * The cluster's version, ignoring components that name their own. Otherwise the cluster would look
  * outdated for ever: it would delay other clusters, and go back whenever it has to wait.
  */
 function reachedVersion(
@@ -212,7 +212,7 @@ function phaseOfChildren(children: StatusFacts['observed']['children'], before?:
 
 const AT_WORK: readonly Phase[] = ['Creating', 'Updating', 'Scaling', 'Draining', 'Suspended'];
 
-/** Its own problem first, otherwise that of a component: a person has to act either way. */
+/** The cluster's own problem, or else a component's problem. A person has to act in both cases. */
 function stalledBy({ plan, unusable, observed }: StatusFacts): ClusterPlan['stalled'] {
   const own = unusable ?? plan.stalled;
   if (own !== undefined) return own;

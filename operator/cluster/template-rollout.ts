@@ -8,14 +8,14 @@ import { hasTurn, isOfFormerOperator } from '../workload/rendered-by.ts';
 import { type LiveComponent, liveChild } from './components.ts';
 
 export interface TemplateRollout {
-  /** The component that gets the turn next; none while another one has it. */
+  /** The component whose turn is next; undefined during the turn of another component. */
   readonly next?: LiveComponent | undefined;
   readonly isUnderWay: boolean;
   /** When the last turn of a component ended; 0 if none has. */
   readonly endedMs: number;
 }
 
-/** `components` are in the order of upgrades. One that is not ready gets no turn until it is. */
+/** `components` are in the order of upgrades. A component gets its turn only when it is ready. */
 export function templateRolloutOf(
   components: readonly LiveComponent[],
   operator: string,
@@ -30,7 +30,7 @@ export function templateRolloutOf(
   return { next, isUnderWay: next !== undefined && ends.length > 0, endedMs: Math.max(0, ...ends) };
 }
 
-/** Whether the component replaces no pods, so that others must not wait for it to do so. */
+/** Whether the component replaces no pods now, so that other components must not wait for it. */
 function isAtRest({ metadata, status }: LiveComponent): boolean {
   const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
   return isPaused || status?.phase === 'Suspended' || metadata.deletionTimestamp !== undefined;

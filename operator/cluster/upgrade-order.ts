@@ -21,7 +21,7 @@ export interface LiveCluster extends KubeObject {
 }
 
 export interface TurnOptions {
-  /** Between the end of one upgrade and the beginning of the next. */
+  /** The pause between the end of one upgrade and the beginning of the next. */
   readonly pauseMs: number;
   /** A person starts the upgrade of each cluster. */
   readonly isSupervised: boolean;
@@ -98,7 +98,7 @@ function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {
 }
 
 /**
- * Whether its spec leaves the version of any component to the operator. That includes a cluster with
+ * Whether the spec leaves the version of any component to the operator. That includes a cluster with
  * its own image: the version is a label of its pods, so a new version restarts them.
  */
 function followsOperator(cluster: LiveCluster): boolean {
@@ -114,9 +114,7 @@ function isDeleting({ metadata }: LiveCluster): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/**
- * Whether both belong to one operator. A cluster that no operator has seen yet may belong to any.
- */
+/** Whether both clusters belong to one operator. A cluster that none has seen yet may belong to any. */
 function hasSameOperator(one: LiveCluster, other: LiveCluster): boolean {
   const [first, second] = [one, other].map(
     ({ metadata }) => metadata.annotations?.[annotations.operator.name],
@@ -148,9 +146,7 @@ function readySinceMs({ status }: LiveCluster): number {
   return ready === undefined ? 0 : Date.parse(ready.lastTransitionTime);
 }
 
-/**
- * Whether it may keep its version for long. Other clusters do not wait for a person to act on it.
- */
+/** Whether the cluster may keep its version until a person acts. Other clusters do not wait for it. */
 function isHeldUp({ metadata, status }: LiveCluster): boolean {
   const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
   return isPaused || status?.conditions?.some(({ type }) => type === 'Stalled') === true;

@@ -15,14 +15,14 @@ export const WINDOW_PATTERN = new RegExp(
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 24 * 60;
 
-/** Whether `window`, which matches `WINDOW_PATTERN`, is open; the empty one always is. */
+/** Whether `window`, which matches `WINDOW_PATTERN`, is open. An empty window is always open. */
 export function isOpen(window: string, nowMs: number): boolean {
   if (window === '') return true;
   const [, days, ...times] = WINDOW_PATTERN.exec(window) ?? [];
   const [fromHour = 0, fromMinute = 0, toHour = 0, toMinute = 0] = times.map(Number);
   const from = fromHour * 60 + fromMinute;
   const to = toHour * 60 + toMinute;
-  // The same time twice is a whole day.
+  // Equal start and end times mean a whole day.
   const minutes = to > from ? to - from : to - from + DAY_MINUTES;
   const beganMs = nowMs - ((minuteOfDay(nowMs) - from + DAY_MINUTES) % DAY_MINUTES) * MINUTE_MS;
   const isWithin = nowMs - beganMs < minutes * MINUTE_MS;

@@ -35,7 +35,7 @@ export function whyInvalid(canary: CanarySpec): string | undefined {
   return problem && `spec.canary.${problem}`;
 }
 
-/** An invalid rule must not end a running canary, and a broker that ignores one cannot change it. */
+/** An invalid rule must not end a running canary. A broker that ignores canaries cannot change one. */
 function canaryChangesOf(canary: CanarySpec, present: GroupSettings | undefined) {
   if (present?.ignoresCanary || whyInvalid(canary) !== undefined) return {};
   if (canary !== undefined) return canaryAttributesOf(ruleOf(canary));
@@ -50,7 +50,7 @@ function liteAttributesOf(lite: NonNullable<ConsumerGroup['spec']['lite']>) {
   return {
     'lite.bind.topic': lite.topic,
     'lite.sub.model': lite.exclusive ? 'Exclusive' : 'Shared',
-    // Any value switches it on.
+    // Any value switches this attribute on.
     'lite.sub.wildcard': lite.wildcard ? 'true' : undefined,
     'lite.sub.reset.offset.exclusive': String(lite.resetOnTakeover),
     'lite.sub.reset.offset.unsubscribe': String(lite.resetOnUnsubscribe),
@@ -92,7 +92,7 @@ export function differences(wanted: GroupSettings, is: GroupSettings): string[] 
     .map(([field, one, other]) => `${field} is ${other}, wanted ${one}`);
 }
 
-/** Its meaning, so that an attribute that is not set equals its default. */
+/** Shows the effective value, so that an attribute that is not set equals its default. */
 function showAttribute({ attributes }: GroupSettings, name: string): string {
   return String(findGroupAttribute(name, attributes?.[name]) ?? 'not set');
 }

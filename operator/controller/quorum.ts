@@ -9,18 +9,18 @@ import { peerId } from '../../manifest/mod.ts';
 import type { SetFacts } from '../workload/stateful-set-facts.ts';
 
 export interface QuorumFacts {
-  /** The number that the spec asks for. */
+  /** The number of controllers that the spec asks for. */
   readonly wanted: number;
   readonly set: Pick<SetFacts, 'replicas'> | undefined;
   /** Number of pods that exist. */
   readonly present: number;
-  /** The ids of the controllers with a vote; undefined while none leads. */
+  /** The ids of the controllers with a vote; undefined while there is no leader. */
   readonly voters: readonly string[] | undefined;
 }
 
 export interface QuorumPlan {
   readonly pods: number;
-  /** The controllers with the ordinals below this are to have a vote. */
+  /** The controllers with a lower ordinal than this should have a vote. */
   readonly peers: number;
 }
 

@@ -35,7 +35,7 @@ import { planQuorum, type QuorumPlan } from './quorum.ts';
 type LiveController = LiveServers<ControllerStatus>;
 
 interface ObservedController extends ObservedUnit {
-  /** What it says about the group of controllers. */
+  /** What this controller says about the group of controllers. */
   readonly facts: ControllerFacts | undefined;
 }
 

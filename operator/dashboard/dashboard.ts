@@ -1,6 +1,6 @@
 /**
- * Creates and removes what `spec.dashboard` asks for, owned by the cluster. It is no component:
- * nothing waits for it, and its failures appear only in `status.dashboard`.
+ * Creates and removes the objects that `spec.dashboard` asks for; the cluster owns them. The dashboard
+ * is not a component: nothing waits for it, and only `status.dashboard` shows its failures.
  */
 import { createHash } from 'node:crypto';
 import { hashPassword } from '../../config/mod.ts';
@@ -46,7 +46,7 @@ interface Progress {
   readonly requeueAfterMs: number;
 }
 
-/** Pods are not followed, so the reason why one does not start is read again after this time. */
+/** Pods are not watched, so the reason why a pod does not start is read again after this time. */
 const RETRY_MS = 15_000;
 const MESSAGE_MAX = 1024;
 /** A generated password has 160 random bits, so its hash may be cheap enough for each reconciliation. */
@@ -55,7 +55,7 @@ const HASH_COST = { N: 128, r: 8, p: 1 };
 const TOO_LARGE =
   'it is read-only, because the names of all Topic, ConsumerGroup and User objects do not fit into a ConfigMap';
 
-/** In the order of removal. The operator may not delete Secrets: that one goes with the cluster. */
+/** In the order of removal. The operator may not delete Secrets, so the Secret goes with the cluster. */
 const CACHED_KINDS = [
   resources.deployments,
   resources.services,
@@ -158,7 +158,7 @@ async function remove(routing: Routing): Promise<Progress> {
   return { problems: [], requeueAfterMs: Infinity };
 }
 
-/** An operator without the rights for an Ingress has made none. */
+/** An operator without the rights for Ingresses cannot have created one. */
 async function removeIngress(object: KubeObject, context: Context): Promise<void> {
   try {
     await sweep(context, object, resources.ingresses, []);

@@ -47,7 +47,7 @@ export interface KeptList {
   readonly requeueAfterMs: number;
 }
 
-/** Only clusters with a dashboard care, and only about what the list shows. */
+/** Reconciles only clusters with a dashboard, and only for changes that the list shows. */
 export const managedFollows: readonly Follow[] = Object.values(TABLES).map((resource) => ({
   resource,
   matter: (object) => [nameForClients(object as EntityObject), isAccepted(object)],
@@ -86,15 +86,15 @@ export async function keepManagedList(
   return { isTooLarge, requeueAfterMs: Infinity };
 }
 
-/** Whether a broker has or had it as the spec says. */
+/** Whether a broker has, or once had, the topic, group or user as its spec says. */
 function isAccepted({ status }: KubeObject): boolean {
   const { brokers = 0, syncedAt } = (status ?? {}) as { brokers?: number; syncedAt?: string };
   return brokers > 0 || syncedAt !== undefined;
 }
 
 /**
- * Sorted, so that equal lists give equal text. Of a tenant's objects only accepted ones count, since
- * its limits do not bound the others.
+ * Sorted, so that equal lists give equal text. A tenant's objects count only once they are accepted,
+ * because the tenant's limits do not bound the number of refused objects.
  */
 function tablesOf(cluster: KubeObject, { caches }: Context): ManagedTables {
   const ofTenants = new Set(tenantsOf(caches, keyOf(cluster)).flatMap((one) => one.namespaces));

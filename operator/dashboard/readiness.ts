@@ -15,7 +15,7 @@ interface LiveDeployment extends KubeObject {
   };
 }
 
-/** Empty if its only pod has the newest spec and is ready. */
+/** Returns no reasons if the dashboard's only pod has the newest spec and is ready. */
 export async function whyNotReady(cluster: Metadata, context: Context): Promise<string[]> {
   const key = { namespace: cluster.namespace, name: dashboardNames(cluster).name };
   const { metadata, status = {} } =

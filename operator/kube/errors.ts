@@ -11,7 +11,7 @@ export interface KubeErrorFacts {
   readonly status: number;
   /** The reason from the API server: `NotFound`, `Conflict`, `Forbidden`, `Timeout`, … */
   readonly reason: string;
-  /** The delay that it asked for. */
+  /** The delay that the API server asked for. */
   readonly retryAfterMs?: number | undefined;
   /** The message of the API server; absent if it did not answer. */
   readonly serverMessage?: string | undefined;
@@ -38,7 +38,7 @@ export class KubeError extends Error {
 /** An object of the wanted name belongs to somebody else: it is not changed. */
 export class ForeignObjectError extends Error {
   override readonly name = 'ForeignObjectError';
-  /** Its owner; undefined when it has none. */
+  /** The owner of the existing object; undefined if it has none. */
   readonly controller: OwnerReference | undefined;
 
   constructor(message: string, controller: OwnerReference | undefined) {

@@ -22,7 +22,7 @@ export function clusterAlerts(selector: string, closed?: string): AlertRule[] {
   ];
 }
 
-/** Whether it serves. */
+/** The alerts about whether the cluster serves its clients. */
 const serviceAlerts = (selector: string, onlyOpen: string): AlertRule[] => [
   {
     alert: 'GantryBrokerDown',

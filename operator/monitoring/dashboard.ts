@@ -25,7 +25,7 @@ export interface Panel {
   readonly title: string;
   readonly kind: 'lines' | 'number';
   readonly unit: Unit;
-  /** Width, of 24 columns. */
+  /** The width in columns; a row has 24. */
   readonly columns: 3 | 4 | 6 | 8 | 12 | 24;
   readonly queries: readonly Query[];
   /** What the panel shows, when the title is not enough. */
@@ -40,7 +40,7 @@ export interface Variable {
 }
 
 export interface Dashboard {
-  /** Part of its URL; never changes. */
+  /** Part of the dashboard's URL; never changes. */
   readonly uid: string;
   readonly title: string;
   readonly description: string;
@@ -53,7 +53,7 @@ const heights = { lines: 8, number: 4 } as const;
 const GRID_COLUMNS = 24;
 const datasource = { type: 'prometheus', uid: '${datasource}' } as const;
 
-/** As Grafana imports it. */
+/** Returns the dashboard in the format that Grafana imports. */
 export function formatDashboard(dashboard: Dashboard): object {
   const { uid, title, description, variables } = dashboard;
   return {

@@ -11,7 +11,7 @@ const POD = 'namespace, gantry_cluster, pod';
 /** The labels of a broker group on every series of its brokers: `node_id` is its name. */
 const NODE = 'namespace, gantry_cluster, node_id';
 
-/** `series` without those of slaves. */
+/** `series` without the series of slaves. */
 export function withoutSlaves(series: string, selector: string): string {
   return `${series} unless on (${POD}) gantry_broker_master{${selector}} == 0`;
 }

@@ -8,7 +8,7 @@ const ERRORS =
 /** Errors that are not the fault of the client. */
 const SERVER_ERRORS =
   'code=~"INTERNAL_SERVER_ERROR|SYSTEM_ERROR|(PROXY|.*_PERSISTENCE|FLUSH_.*)_TIMEOUT|.*_NOT_AVAILABLE"';
-/** These stay open on purpose. */
+/** These calls stay open for long on purpose. */
 const SHORT_CALLS =
   'method!~"ReceiveMessage|http.receive|Telemetry|.*PULL_MESSAGE|POP_MESSAGE|NOTIFICATION"';
 

@@ -8,9 +8,9 @@ import type { AlertRule, RecordingRule } from './rule.ts';
 
 /** What the spec of a cluster says about some of its broker groups. */
 export interface WantedGroups {
-  /** A regular expression for their names. */
+  /** A regular expression for the names of the groups. */
   readonly names: string;
-  /** Brokers in each; 0 if they are suspended. Undefined if the spec leaves it to the BrokerSet. */
+  /** Brokers in each group; 0 if suspended. Undefined if the spec leaves it to the BrokerSet. */
   readonly replicas?: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export function replicationRules(
   const highest = (metric: string): string => `max by (${GROUP}) (${metric}{${selector}})`;
   return [
     {
-      // The controllers also know groups without pods. While they have no leader, brokers answer.
+      // The controllers also know groups without pods. Without a leader, the brokers' metric counts.
       record: 'gantry:group_has_master:max',
       expr: `${highest('gantry_controller_group_has_master')} or ${highest('gantry_broker_master')}`,
     },
@@ -47,7 +47,7 @@ function wantedReplicas(selector: string, { names, replicas }: WantedGroups): st
     : `0 * gantry:group_has_master:max${groups} + ${replicas}`;
 }
 
-/** Brokers that do not answer, by whether their group has a master all the same. */
+/** Brokers that do not answer, in groups that still have a master or in groups without one. */
 export function brokersDown(selector: string, group: 'withMaster' | 'withoutMaster'): string {
   const down = `up{${selector}, component="broker"} == 0`;
   // `up` has no label for the group. A pod is named after its group, with a number.

@@ -8,14 +8,14 @@ export interface RecordingRule {
 
 export interface AlertRule {
   readonly alert: `Gantry${string}`;
-  /** Critical: somebody must act now; warning: today. */
+  /** Critical: somebody must act now. Warning: somebody must act today. */
   readonly severity: 'critical' | 'warning';
   readonly expr: string;
   /** How long the condition must hold, as a duration of Prometheus. */
   readonly for: string;
   /** What is wrong, in one line; `{{ $labels.pod }}` and the like are filled in. */
   readonly summary: string;
-  /** What it means. */
+  /** What the alert means. */
   readonly description: string;
   /** What to do, for the page that the alert links to. May use Markdown. */
   readonly action: string;

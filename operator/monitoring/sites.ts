@@ -1,4 +1,4 @@
-/** The alerts and the dashboard row of a cluster with two sites. Each site has them all. */
+/** The alerts and the dashboard row of a cluster with two sites. Both sites get all of them. */
 import type { Dashboard } from './dashboard.ts';
 import type { AlertRule } from './rule.ts';
 
@@ -10,7 +10,7 @@ export const siteAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryStandbyBehind',
     severity: 'warning',
-    // Only a young copy keeps it silent, so it also fires if nobody knows the age.
+    // Only a recent copy keeps the alert silent, so the alert also fires if the lag is unknown.
     expr: `${groupsIn('.+', selector)} unless on (${GROUP}) gantry_standby_lag_seconds{${selector}} < 60`,
     for: '3m',
     summary: 'The standby of {{ $labels.broker_group }} is not current.',

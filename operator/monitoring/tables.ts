@@ -21,7 +21,7 @@ export function clusterRules(
   histories: readonly string[] = [],
 ): RuleGroup[] {
   const selector = seriesOf(cluster);
-  // These have fewer brokers than the spec says, and are closed for writing.
+  // Groups that serve their history have fewer brokers than the spec says, and are read-only.
   const closed = histories.length === 0 ? undefined : histories.join('|');
   const all = closed === undefined ? wanted : [{ names: closed }, ...wanted];
   return [

@@ -115,7 +115,7 @@ const WAIT_FOR_BROKERS = { needWaitForService: 'true', waitSecondsForService: '5
  * have registered. Consumers would give up the queues that an incomplete route lacks.
  */
 function propertiesOf({ spec }: NameServer): Record<string, string> {
-  // Those who have set the flag themselves expect its default time.
+  // Users who have set the flag themselves expect its default time.
   const isWaiting = spec.replicas > 1 && spec.config['needWaitForService'] === undefined;
   return { ...(isWaiting && WAIT_FOR_BROKERS), ...nameServerProperties(spec) };
 }

@@ -39,7 +39,7 @@ export interface Observed {
   readonly nameServers: readonly string[] | undefined;
   readonly deployment: LiveDeployment | undefined;
   readonly file: Properties | undefined;
-  /** Without those that are stopping or have ended. */
+  /** The pods, except those that are stopping or have ended. */
   readonly pods: readonly PodFacts[];
   readonly endpoints: NonNullable<ProxyStatus['endpoints']>;
   readonly was: ProxyStatus | undefined;

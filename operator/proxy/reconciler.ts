@@ -47,7 +47,7 @@ export function proxyReconciler(keys: KeyTable, images = 'gantry'): Reconciler<L
   };
 }
 
-/** Their addresses are in the file of the proxies. */
+/** The addresses of the name servers are in the file of the proxies. */
 const followNameServers: Follow = {
   resource: resources.nameServers,
   matter: ({ spec }) => spec,

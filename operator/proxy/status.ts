@@ -32,7 +32,7 @@ export function proxyStatus(
   const { generation } = findings;
   const stuck = findStall(observed, plan, findings);
   const stalled = stuck ?? findRefusedRoute(routes);
-  // A refused route stops no rolling update, and the cluster must know when that is over.
+  // A refused route does not stop a rolling update, and the cluster must learn when the update ends.
   const work =
     stuck === undefined && !plan.isPaused
       ? (findWork(observed, findings) ?? findWaitingRoute(routes))

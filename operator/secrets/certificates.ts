@@ -1,7 +1,7 @@
 /**
- * The certificate of a cluster's servers. An issuer offers one in a Secret of its own: the operator's
- * authority, cert-manager or a person. The pods mount a copy, which takes a certificate of a new
- * authority only after that authority has been trusted for a while.
+ * The certificate of a cluster's servers. An issuer (the operator's authority, cert-manager or a
+ * person) offers a certificate in its own Secret. The pods mount a copy of that Secret. The copy gets a
+ * certificate from a new authority only after that authority has been trusted for a while.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { type KeyPair, makeCertificate } from '../../runtime/mod.ts';
@@ -111,11 +111,11 @@ export function nextMounted(
   const retiring =
     trusted.length > offered.length ? retirement(present, offered, facts) : undefined;
   if (retiring === undefined) return mounted(offer, offered);
-  // Of authorities with one name and no key ids, OpenSSL tries only the first.
+  // If several authorities have the same name and no key ids, OpenSSL tries only the first.
   return mounted(offer, [...new Set([...offered, ...trusted])], retiring);
 }
 
-/** Former authorities stay trusted for a step after their last use. Undefined when that is over. */
+/** Former authorities stay trusted for one step after their last use. Undefined after that step. */
 function retirement(
   { data, rotation }: SecretContent,
   offered: readonly string[],
@@ -141,7 +141,7 @@ function pairIn(data: Data, name: 'ca' | 'tls'): KeyPair {
   return { cert: data[`${name}.crt`] ?? '', key: data[`${name}.key`] ?? '' };
 }
 
-/** From the certificate up to a root among `trusted`. */
+/** The chain from the certificate up to a root in `trusted`. */
 function pathOf(
   chain: readonly X509Certificate[],
   trusted: readonly X509Certificate[],
@@ -191,12 +191,12 @@ function endOf({ validTo }: X509Certificate): number {
   return Date.parse(validTo);
 }
 
-/** Each certificate once, in the same spelling. */
+/** Returns each certificate once, in a uniform format. */
 export function pemsIn(text: string | undefined): string[] {
   return [...new Set(certificatesIn(text).map(String))];
 }
 
-/** Empty if any is malformed. */
+/** Returns an empty list if any certificate is malformed. */
 function certificatesIn(text = ''): X509Certificate[] {
   const pems = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   try {

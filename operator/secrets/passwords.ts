@@ -5,7 +5,7 @@ import type { SecretContent } from './secret.ts';
 
 export interface Passwords {
   readonly password: string;
-  /** Empty if there is none. */
+  /** Empty if there is no second password. */
   readonly otherPassword: string;
 }
 
@@ -13,11 +13,11 @@ export interface PasswordFacts extends RotationFacts {
   readonly username: string;
   /** The value of the annotation that asks for a replacement. */
   readonly request: string | undefined;
-  /** The password to arrive at, instead of generated ones. */
+  /** The password to change to, instead of a generated one. */
   readonly given?: string | undefined;
 }
 
-/** Undefined without a password. Like servers, it ignores a line end after one. */
+/** Undefined if there is no password. A line end after a password is ignored, as servers do. */
 export function passwordsIn(secret: SecretContent | undefined): Passwords | undefined {
   const [password = '', otherPassword = ''] = ['password', 'otherPassword'].map((key) =>
     secret?.data[key]?.replace(/\r?\n$/, ''),

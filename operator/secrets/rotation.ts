@@ -34,7 +34,7 @@ export function parseRotation(text = ''): Rotation | undefined {
   return isValid ? { step, sinceMs } : undefined;
 }
 
-/** The field of a status. */
+/** The rotation as a field of a status. */
 export function rotationStatus(rotation: Rotation | undefined, durations: StepDurations) {
   if (rotation === undefined) return {};
   const { step, sinceMs } = rotation;

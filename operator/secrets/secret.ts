@@ -19,7 +19,7 @@ import { formatRotation, parseRotation, type Rotation } from './rotation.ts';
 export interface SecretContent {
   readonly data: Readonly<Record<string, string>>;
   readonly rotation?: Rotation | undefined;
-  /** The value of the annotation that last asked for its replacement. */
+  /** The value of the annotation that last asked to replace the content. */
   readonly replacedFor?: string | undefined;
 }
 
@@ -35,8 +35,8 @@ export async function findSecret(context: Reader, key: Key): Promise<SecretConte
 }
 
 /**
- * Gives a Secret of `owner` the content that `next` makes of its present one, and returns that.
- * Throws a `ForeignObjectError` if somebody else has made a Secret of this name.
+ * Computes the new content of a Secret of `owner` with `next`, writes it and returns it. Throws a
+ * `ForeignObjectError` if somebody else has made a Secret of this name.
  */
 export async function updateSecret<Next extends SecretContent | undefined>(
   context: Reader & Pick<Context, 'events'>,
@@ -99,7 +99,7 @@ async function findLive(
   );
 }
 
-/** One of ours that has lost its owner, as after a restore from a backup, is adopted. */
+/** A Secret of ours that has lost its owner, as after a restore from a backup, is adopted. */
 function refuseForeign(owner: KubeObject, live: KubeObject): void {
   const other = controllerOf(live);
   const isOfOther =

@@ -1,7 +1,7 @@
 /**
- * The cluster as its components get it, with a second site. Groups of the primary that fit no broker set
- * get one with the settings of the first. It has `groups: 0`, and stays while it follows any group, also
- * after `site` is removed. Pure.
+ * The cluster with a second site, as its components get it. Groups of the primary that fit no broker
+ * set get an extra set with the settings of the first set. The extra set has `groups: 0`, and stays
+ * while it follows any group, even after `site` is removed. Pure.
  */
 import type {
   BrokerSetSpec,

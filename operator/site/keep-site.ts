@@ -134,7 +134,7 @@ async function hasOtherLog(
   );
 }
 
-/** From Kubernetes, because name servers forget a group that is down. */
+/** Reads the groups from Kubernetes, because name servers forget a group that is down. */
 function ownGroupsOf({ metadata }: LiveCluster, { caches }: Context) {
   const fileOf = (name: string) =>
     propertiesIn(
@@ -163,7 +163,7 @@ function silentGroup({ name }: { readonly name: string }): SiteGroup {
   return { brokerName: name, role: 'unknown', obstacles: ['its brokers cannot be asked'] };
 }
 
-/** Returns whether it has tried anything. */
+/** Returns whether a change of role was attempted. */
 async function changeRole(
   { groups, status }: Seen,
   { object, spec, context, brokers }: Keeping,
@@ -175,7 +175,7 @@ async function changeRole(
   const approved = listedNames(object.metadata.annotations?.[annotations.approve.name]);
   let answer: ChangeAnswer | undefined;
   if (promotion !== undefined && approved.has(promotion.approve)) {
-    // First, because nobody could tell afterwards what an interrupted promotion has given up.
+    // Report first: after an interrupted promotion, nobody could tell what was given up.
     tell('Promoting', `As approved, ${spec.name} is promoted and loses this. ${promotion.loses}`);
     answer = await access.promote(brokers, findStranded(groups), signal);
   } else if (isSwitchoverDue(spec, status)) {

@@ -1,4 +1,4 @@
-/** The role of a site, from those of its broker groups. Pure. */
+/** The role of a site, from the roles of its broker groups. Pure. */
 import type { GroupSiteRole, SiteStatus } from '../../manifest/mod.ts';
 import type { SiteGroup } from '../admin/mod.ts';
 

@@ -23,12 +23,12 @@ const RENEW_MS = 30_000;
 
 export interface SiteFacts {
   readonly spec: SiteSpec;
-  /** Of the cluster's object. */
+  /** The UID of the cluster's object. */
   readonly uid: string;
   readonly before: SiteStatus | undefined;
-  /** Also those that only the other site has. */
+  /** Includes the groups that only the other site has. */
   readonly groups: readonly SiteGroup[];
-  /** Groups that are still closed. One on kept claims returns with the role that it had. */
+  /** Groups that are still closed. A group on kept claims returns with its former role. */
   readonly unopened: ReadonlySet<string>;
   /** This cluster has no group yet, and the other site has a log. */
   readonly isSecond: boolean;
@@ -65,13 +65,13 @@ export function siteStatusOf(facts: SiteFacts): SiteStatus {
   };
 }
 
-/** A primary also fetches a group that has returned at the other site. */
+/** A primary also takes over a group that has returned at the other site. */
 export function isSwitchoverDue(spec: SiteSpec, status: SiteStatus): boolean {
   const isWanted = status.role === 'Primary' || isRequested(spec, status);
   return isWanted && (status.groups ?? []).some(({ role }) => role === 'Standby');
 }
 
-/** The groups that neither take messages nor copy them. The others can change sites without loss. */
+/** The groups that neither take messages nor copy them. All other groups can switch without loss. */
 export function findStranded(groups: readonly SiteGroup[]): SiteGroup[] {
   return groups.filter(
     ({ role, elected }) =>
@@ -79,7 +79,7 @@ export function findStranded(groups: readonly SiteGroup[]): SiteGroup[] {
   );
 }
 
-/** `before`, while only figures have changed and it is recent: they change all the time. */
+/** Returns `before` if it is recent and only figures have changed, which they do all the time. */
 export function withFewWrites(now: SiteStatus, before: SiteStatus | undefined): SiteStatus {
   if (before === undefined) return now;
   const isRecent = Math.abs(Date.parse(now.checkedAt) - Date.parse(before.checkedAt)) < RENEW_MS;
@@ -151,10 +151,10 @@ function figuresOf(groups: readonly SiteGroup[]) {
   };
 }
 
-/** In place of the brokers' words, which advise to empty a store. */
+/** Replaces the brokers' own message, which advises to empty a store. */
 function findTwoPrimaries({ elected }: SiteGroup): string | undefined {
   if (elected?.peerAddress === undefined || elected.peer?.isPrimary !== true) return undefined;
-  // After a promotion one of them is about to yield, which is no problem.
+  // After a promotion, one of the two primaries is about to yield, which is no problem.
   const isSo = elected.own.isPrimary && elected.problem !== undefined;
   return isSo ? 'both sites began as the primary' : undefined;
 }

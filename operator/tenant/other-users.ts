@@ -11,7 +11,7 @@ import { tenantsOf, tenantsWith } from '../topics-and-groups/tenancy.ts';
 type Facts = Omit<Acting<unknown>, 'kind'>;
 
 export interface OtherUsers {
-  /** Those that were found enabled; undefined unless all broker groups have answered. */
+  /** The users that were found enabled; undefined unless all broker groups have answered. */
   readonly names: readonly string[] | undefined;
   readonly refusals: readonly string[];
 }
@@ -35,7 +35,7 @@ export async function keepOtherUsers({ spec }: Tenant, facts: Facts): Promise<Ot
   return { names: isComplete ? [...names].sort() : undefined, refusals };
 }
 
-/** Administrators come first, because they could enable the others again. */
+/** Administrators come first, because they could enable other users again. */
 async function findEnabled(facts: Facts, address: string): Promise<string[] | undefined> {
   const { access, caches, signal } = facts.context;
   const users = await access.users(address, signal);

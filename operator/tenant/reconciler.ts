@@ -116,7 +116,7 @@ function needingAuth(seen: Seen<TenantSettings>): Seen<TenantSettings> {
   return { ...seen, observed: { ...observed, brokers: [], unusable: NO_AUTH } };
 }
 
-/** Adds the grants, other users and namespaces, whose problems hold up nothing else. */
+/** Adds the grants, other users and namespaces. Problems with these delay nothing else. */
 async function complete(
   { object, tenant }: { readonly object: LiveEntity; readonly tenant: Tenant },
   seen: Seen<TenantSettings>,

@@ -10,7 +10,7 @@ import type { OtherUsers } from './other-users.ts';
 
 const SHOWN_MAX = 500;
 
-/** Other objects follow the prefixes and grants, so these stay while no broker answers. */
+/** Other objects depend on the prefixes and grants, so both are kept while no broker answers. */
 export async function tenantFacts(
   { status }: LiveTenant,
   name: string,

@@ -19,10 +19,7 @@ export function consumerGroupsOf(contents: Iterable<Found<TopicContents>>): stri
   return [...readersOf(queues)].toSorted();
 }
 
-/**
- * Brokers other than `except` that do not answer: they may know further consumer groups of the
- * topic.
- */
+/** The silent brokers other than `except`. They may know further consumer groups of the topic. */
 export function brokersWithoutAnswer(
   contents: ReadonlyMap<string, Found<TopicContents>>,
   ...except: readonly string[]
@@ -51,7 +48,7 @@ export function unreadOf(
   ofAllBrokers: readonly Found<TopicContents>[] = [],
 ): string[] {
   if (typeof contents !== 'object') return [`${broker} does not say what is in its queues`];
-  // Lite topics go only with the whole topic.
+  // Lite topics are removed only with the whole topic.
   const light =
     fromQueue === 0 ? unreadLiteTopics({ broker, isShown }, contents, ofAllBrokers) : [];
   if (readers.length === 0 && unclaimedIn(contents) === 0) return light;
@@ -105,13 +102,13 @@ function lagOf(group: string, left: number, isShown: IsShown): string {
  */
 const SETTLE_MS = 60_000;
 
-/** Since when it is closed, from the status; now, if the status has no valid time. */
+/** The time of closing, from the status; the current time if the status has no valid time. */
 export function closedSinceMs(since: string | undefined, nowMs: number): number {
   const sinceMs = since === undefined ? Number.NaN : Date.parse(since);
   return Number.isNaN(sinceMs) ? nowMs : sinceMs;
 }
 
-/** Whether it has been closed for long enough to count as closed. */
+/** Whether the queues have been closed for so long that every producer has noticed. */
 export function isSettled(sinceMs: number, nowMs: number): boolean {
   return nowMs - sinceMs >= SETTLE_MS;
 }

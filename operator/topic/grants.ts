@@ -1,4 +1,4 @@
-/** The grants of a tenant's topic are those of its `Topic`. They end before the topic is deleted. */
+/** Gives a tenant's topic the grants that its `Topic` names. Grants end before the topic is deleted. */
 import { ownsName } from '../../access/mod.ts';
 import type { Grant } from '../../client/mod.ts';
 import { type Topic, topicName } from '../../manifest/mod.ts';

@@ -36,7 +36,7 @@ export const WRITE = 2;
 const BLOCKERS_MAX = 5;
 
 export interface LeavingBroker extends BrokerView<TopicSettings> {
-  /** Whether it can be changed: not while the group itself is created or removed. */
+  /** Whether the topic can be changed here; false while the group is being created or removed. */
   readonly isServing: boolean;
 }
 
@@ -45,10 +45,7 @@ export interface LeavingFacts {
   readonly wanted: TopicSettings;
   /** Broker groups that got the topic and that the spec no longer names. */
   readonly brokers: readonly LeavingBroker[];
-  /**
-   * Contents by broker group, also of those that keep the topic: any of them may know a consumer
-   * group.
-   */
+  /** Contents of all broker groups, even those that keep the topic: any may know a consumer group. */
   readonly contents: ReadonlyMap<string, Found<TopicContents>>;
   readonly before: readonly Leaving[];
   readonly nowMs: number;
@@ -57,11 +54,11 @@ export interface LeavingFacts {
 
 export interface LeavingPlan {
   readonly actions: readonly EntityAction<TopicSettings>[];
-  /** Broker groups from which it still has to be removed. */
+  /** Broker groups from which the topic still has to be removed. */
   readonly status: readonly Leaving[];
-  /** Broker groups that keep it, unmanaged. */
+  /** Broker groups that keep the topic, unmanaged. */
   readonly released: readonly string[];
-  /** Broker groups from which it was removed. */
+  /** Broker groups from which the topic was removed. */
   readonly removed: readonly string[];
   /** Whether a topic with `Retain` is still closed somewhere, because it had `Delete` before. */
   readonly isReopening?: true;

@@ -1,6 +1,6 @@
 /**
- * The next steps for a `Topic`: those that it shares with consumer groups, and the removal of
- * queues and broker groups once they are read. Pure.
+ * The next steps for a `Topic`: the steps that consumer groups have too, and the removal of queues and
+ * broker groups once their messages are read. Pure.
  */
 import type { StatedCondition, TopicStatus } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';

@@ -20,7 +20,7 @@ export function putWithReaders(
   return async (access, { address: to, name, signal }, settings) => {
     const writeQueues = openQueues(brokers.find(({ address }) => address === to)?.found);
     const asked = openQueues(settings) > writeQueues ? addresses : [];
-    // A broker that is down must not keep the topic from moving to others.
+    // A broker that is down must not keep the topic from moving to other brokers.
     const answers = await Promise.all(asked.map((at) => access.findTopic(at, name, signal)));
     const sources = asked.filter((_at, index) => typeof answers[index] === 'object');
     if (sources.length === 0) return access.putTopic(to, settings, signal);

@@ -83,7 +83,7 @@ function isOther(name: string, wanted: string | undefined, is: string | undefine
   if (name === TYPE && ORDINARY.includes(wanted) && ORDINARY.includes(is)) return false;
   if (name === IDEMPOTENT) return (wanted ?? 'false') !== (is ?? 'false');
   const usual = FIXED_ATTRIBUTES.get(name);
-  // Brokers cannot change these, so unexpected ones stay.
+  // Brokers cannot change fixed attributes, so a fixed attribute that the spec lacks stays.
   if (usual !== undefined) return wanted !== undefined && wanted !== (is ?? usual);
   return wanted !== is;
 }

@@ -25,7 +25,7 @@ const SHOWN_QUEUES_MAX = 1024;
 export interface ShrinkFacts {
   readonly wanted: TopicSettings;
   readonly brokers: readonly BrokerView<TopicSettings>[];
-  /** Contents by broker group, of those with too many queues. */
+  /** The contents of the broker groups with too many queues, by group. */
   readonly contents: ReadonlyMap<string, Found<TopicContents>>;
   readonly before: TopicStatus['shrink'];
   readonly nowMs: number;

@@ -27,7 +27,7 @@ export function topicStatus(facts: TopicFacts, plan: TopicPlan, nowMs: number): 
   const { object, name, seen } = facts;
   const { extra, shrink, actions, leaving } = plan;
   const isOurs = facts.isClaimed || actions.some((action) => action.kind === 'Claim');
-  // Topics that are not managed are not listed: listed ones may be deleted later.
+  // An unmanaged topic lists no broker groups, because it may later be deleted from listed groups.
   const brokers = isOurs ? brokerEntries(facts, plan) : [];
   return {
     ...entityStatus(object, plan, { extra, nowMs }),

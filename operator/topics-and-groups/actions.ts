@@ -19,7 +19,7 @@ export type EntityAction<Settings> =
       readonly differences: readonly string[];
     }
   | { readonly kind: 'Remove'; readonly group: string; readonly address: string }
-  /** Removes it from the routes of name servers. */
+  /** Removes the topic from the routes of name servers. */
   | { readonly kind: 'Forget' };
 
 export interface EntityPlan<Settings> {

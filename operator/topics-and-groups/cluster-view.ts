@@ -31,19 +31,19 @@ import type { LivePod } from '../workload/pod-facts.ts';
 import { tenantsOf, tenantsWith } from './tenancy.ts';
 
 export interface GroupPlace {
-  /** Name of its broker set in the cluster. */
+  /** The name of the group's broker set in the cluster. */
   readonly set: string;
   /** Name of the group among brokers. */
   readonly group: string;
   /** `host:port` of the pod that takes changes; undefined while there is none. */
   readonly address: string | undefined;
-  /** Whether it serves; other groups matter only for deletions. */
+  /** Whether the group serves; other groups matter only for deletions. */
   readonly isServing: boolean;
 }
 
 export interface ClusterView {
   readonly state: 'missing' | 'notAllowed' | 'deleting' | 'standby' | 'there';
-  /** Only of a standby. */
+  /** Present only for a standby. */
   readonly site?: ClusterStatus['site'];
   /** `namespace/name`. */
   readonly shown: string;
@@ -55,7 +55,7 @@ export interface ClusterView {
   /** `host:port` of the name servers for clients outside of Kubernetes. */
   readonly externalAddress?: string | undefined;
   readonly namespace: string;
-  /** `tls` and `auth` as its brokers have been given them. */
+  /** `tls` and `auth` as the cluster's brokers have received them. */
   readonly security?: SecuritySpec | undefined;
 }
 
@@ -68,7 +68,7 @@ interface LiveBrokerSet extends KubeObject {
   readonly status?: { readonly groupStatus?: readonly GroupStatus[] };
 }
 
-/** `namespace` is that of the object that refers to the cluster. */
+/** `namespace` is the namespace of the object that refers to the cluster. */
 export function clusterView(
   caches: Caches,
   namespace: string,
@@ -186,7 +186,7 @@ export function podsWith(caches: Caches, label: string, owner: KubeObject): Live
     .filter(({ metadata }) => metadata.namespace === namespace);
 }
 
-/** The IP address of a pod that is being deleted may already belong to another one. */
+/** The IP address of a pod that is being deleted may already belong to another pod. */
 export function addressOf(pod: LivePod | undefined, port: number): string | undefined {
   const ip = pod?.status?.podIP;
   if (ip === undefined || ip === '' || pod?.metadata.deletionTimestamp !== undefined) {

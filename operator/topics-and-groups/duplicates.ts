@@ -15,7 +15,7 @@ import {
 import { isServingGroup } from './cluster-view.ts';
 import { followTenants, tenantsOf, tenantsWith } from './tenancy.ts';
 
-/** The fields that are read of a Topic or ConsumerGroup whose spec may otherwise be invalid. */
+/** The fields that are read from a Topic or ConsumerGroup, even if the rest of its spec is invalid. */
 export interface EntityObject extends KubeObject {
   readonly spec: {
     readonly clusterRef: { readonly name: string; readonly namespace?: string };
@@ -82,8 +82,8 @@ export function entitiesOf(
 }
 
 /**
- * Older first; objects of the same second are ordered by name. A user of a tenant may have any name,
- * so its object comes before all that have not made the user.
+ * Older objects come first; objects of the same second are ordered by name. A tenant's user may have
+ * any name, so the object that made such a user comes before all objects that have made none.
  */
 function isOlder(left: EntityObject, right: EntityObject): boolean {
   if (left.status?.tenant && !right.status?.userName) return true;
@@ -95,7 +95,7 @@ function isOlder(left: EntityObject, right: EntityObject): boolean {
   return `${one.namespace}/${one.name}` < `${other.namespace}/${other.name}`;
 }
 
-/** An object that may not have its name must not keep the name from its owner. */
+/** An object that has no right to its name must not keep the rightful owner from using the name. */
 function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean {
   const cluster = caches.of<LiveCluster>(resources.rocketMQClusters).find(key);
   const allowed = cluster?.spec.allowedNamespaces ?? [];
@@ -115,8 +115,8 @@ function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean
 }
 
 /**
- * Only where its groups are and which of them serve: the rest of the status changes often and does
- * not matter here.
+ * Only where the set's groups are and which of them serve. The rest of the status changes often and
+ * does not matter here.
  */
 function placesOf({ metadata, status }: KubeObject): unknown {
   const { groupStatus = [] } = (status ?? {}) as { readonly groupStatus?: readonly GroupStatus[] };
@@ -129,7 +129,7 @@ function placesOf({ metadata, status }: KubeObject): unknown {
   return { groups, ownerReferences, deletionTimestamp };
 }
 
-/** Those figures change all the time. */
+/** The figures about the two sites change all the time. */
 function withoutSiteFigures({ metadata, spec, status }: KubeObject): unknown {
   const { site, conditions, ...rest } = (status ?? {}) as ClusterStatus;
   const others = conditions?.filter(({ type }) => type !== 'StandbyReady');
@@ -167,7 +167,7 @@ export function followsOf(resource: Resource): Follow[] {
       resource,
       keysOf: (changed, caches) => {
         const { uid } = changed.metadata;
-        // It is of the same resource, so it has the same type.
+        // The changed object belongs to the same resource, so it has the same type.
         const double = changed as EntityObject;
         return keysWhere(caches, (one) => one.metadata.uid !== uid && isSame(one, double));
       },

@@ -7,13 +7,13 @@ import { firstOf, withPending, withProblem } from './status.ts';
 
 interface Granting {
   readonly wanted: readonly Grant[];
-  /** Whether a grant of a broker is one of those that the spec decides. */
+  /** Whether the spec decides about this grant of a broker. */
   readonly isCovered: (grant: Grant) => boolean;
 }
 
 export interface GrantResults {
   readonly refusals: readonly string[];
-  /** Whether a broker group had other grants. */
+  /** Whether the grants of any broker group differed from the spec. */
   readonly isChanged: boolean;
 }
 

@@ -25,7 +25,7 @@ export interface EntityStatus {
   readonly userName?: string;
   readonly tenantName?: string;
   readonly wasStandby?: boolean;
-  /** Of a user. */
+  /** Only for a user: its tenant. */
   readonly tenant?: string;
   readonly passwordRequest?: { readonly hash: string; readonly pendingSince?: string };
 }
@@ -55,9 +55,9 @@ export interface EntityKind<Settings> {
     settings: Settings,
   ) => Promise<ChangeAnswer | undefined>;
   readonly remove: (access: ClusterAccess, asked: CallTarget) => Promise<ChangeAnswer | undefined>;
-  /** Describes the data that its deletion loses: `12 messages`. */
+  /** Describes the data that is lost if the entity is deleted: `12 messages`. */
   readonly describeLoss?: (access: ClusterAccess, asked: CallTarget) => Promise<string | undefined>;
-  /** Removes it from the routes of a name server. */
+  /** Removes the entity from the routes of a name server. */
   readonly forget?: (
     access: ClusterAccess,
     asked: CallTarget,

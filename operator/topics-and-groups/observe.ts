@@ -16,11 +16,11 @@ export type Wanted =
       /** Names of broker sets in the cluster; all when empty. */
       readonly brokerSets: readonly string[];
       readonly deletionPolicy: 'Retain' | 'Delete';
-      /** Further broker groups that have it, from which it is deleted together with the object. */
+      /** Further broker groups that have the entity. It is deleted there too when the object is deleted. */
       readonly left?: (cluster: ClusterView) => readonly GroupPlace[];
       /** The tenant that the spec names. */
       readonly tenant?: string | undefined;
-      /** Why the spec reaches further than its namespace may. */
+      /** Why the spec asks for more than its namespace is allowed to reach. */
       readonly whyOutside?: (scope: Scope) => Stall | undefined;
     }
   | { readonly unusable: { readonly reason: StalledReason; readonly message: string } };
@@ -72,7 +72,7 @@ export async function observeEntity<Settings>(
   return { cluster, scope, observed };
 }
 
-/** At a standby, the object of the other site has claimed it in place of this one. */
+/** At a standby, the other site's object has claimed the entity in place of this object. */
 function mayAdopt(object: LiveEntity): boolean {
   return (
     annotationOf(object, annotations.adopt.name) === 'true' || object.status?.wasStandby === true
@@ -122,9 +122,9 @@ export interface Observed<Settings> {
     readonly state: ClusterView['state'];
     readonly shown: string;
   };
-  /** Why its spec is invalid. */
+  /** Why the object's spec is invalid. */
   readonly unusable?: { readonly reason: StalledReason; readonly message: string } | undefined;
-  /** Why it has to wait for its tenant. */
+  /** Why the object has to wait for its tenant. */
   readonly awaited?: string | undefined;
   /** An older object with the same name for clients. */
   readonly olderDuplicate?: string | undefined;
@@ -132,14 +132,14 @@ export interface Observed<Settings> {
   readonly mayAdopt: boolean;
   /** Whether this object manages the topic or group. */
   readonly isClaimed: boolean;
-  /** Whether all brokers had it as the current spec says. */
+  /** Whether all brokers had the entity as the current spec says. */
   readonly wasSynced: boolean;
   readonly hasFinalizer: boolean;
   readonly wantsFinalizer: boolean;
-  /** Time since its deletion; undefined while it is not deleted. */
+  /** The time since the object's deletion; undefined if it is not deleted. */
   readonly deletedForMs?: number | undefined;
   readonly isNamespaceTerminating: boolean;
-  /** Broker sets in its spec of which no group serves. */
+  /** The broker sets that the spec names and that have no serving group. */
   readonly missingSets: readonly string[];
   readonly brokers: readonly BrokerView<Settings>[];
 }

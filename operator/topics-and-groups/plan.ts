@@ -18,7 +18,7 @@ import { planRemoval } from './removal.ts';
 
 export interface DesiredSettings<Settings> {
   readonly settingsFor: (broker: BrokerView<Settings>) => Settings;
-  /** How `is` differs from `wanted`, each for a person: `read queues are 4, wanted 8`. */
+  /** Describes each difference of `is` from `wanted` for a person: `read queues are 4, wanted 8`. */
   readonly differences: (wanted: Settings, is: Settings) => readonly string[];
 }
 
@@ -36,7 +36,7 @@ export function planEntity<Settings>(
   const { cluster, isManaged } = observed;
   if (cluster.state === 'standby') {
     const message = `cluster ${cluster.shown} is a standby: this object takes effect when it becomes the primary`;
-    // True, so that GitOps tools do not wait for it.
+    // `Ready` is true, so that GitOps tools do not wait for the object.
     const conditions = [condition('Ready', 'True', 'Standby', message)];
     return { actions: [], phase: 'Ready', conditions, isSynced: false };
   }

@@ -9,7 +9,7 @@ import { condition, type EntityAction, type EntityPlan, SOON_MS } from './action
 import { type Observed, silentBrokers } from './observe.ts';
 
 const REMOVAL_MS = 5000;
-/** How long a deletion waits for brokers, where it may end without them. */
+/** How long a deletion waits for brokers, in the cases where it may finish without them. */
 export const DELETION_WAIT_MS = 300_000;
 
 export function planRemoval<Settings>(
@@ -62,7 +62,7 @@ export function planRemoval<Settings>(
   };
 }
 
-/** Why brokers keep it; undefined when it has to be deleted there. */
+/** Why the brokers keep the entity; undefined if it has to be deleted from them. */
 function whyReleased(observed: Observed<unknown>): string | undefined {
   const { cluster, olderDuplicate, unusable } = observed;
   if (!observed.wantsFinalizer) return 'deletionPolicy is not Delete';

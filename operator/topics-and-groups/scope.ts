@@ -1,9 +1,9 @@
 /**
- * What an object may reach (ADR 64). In the namespace of its cluster: everything. In that of a tenant:
- * this tenant. In one of the `allowedNamespaces`: what no tenant owns.
+ * What an object may reach (ADR 64). In the cluster's namespace: everything. In a tenant's namespace:
+ * what that tenant owns. In one of the `allowedNamespaces`: what no tenant owns.
  *
  * Prefixes and grants are read from the brokers, which also know the tenants that have no object, or
- * none in the cache. While no broker tells them, nothing is changed or deleted.
+ * none in the cache. While no broker answers, nothing is changed or deleted.
  */
 import { describeBounds, ownsName, withinTenant } from '../../access/mod.ts';
 import type { TenantInfo } from '../../client/mod.ts';
@@ -25,11 +25,11 @@ export interface Scope {
   /** The tenant of the object. */
   readonly own?: TenantInfo;
   readonly tenants: readonly KnownTenant[];
-  /** Of the broker groups that have answered. */
+  /** The tenants of each broker group that has answered. */
   readonly answers: readonly TenantsOfGroup[];
   /** No broker has answered. */
   readonly isUnknown?: boolean;
-  /** Why it has to wait for its tenant. */
+  /** Why the object has to wait for its tenant. */
   readonly awaited?: string;
   readonly refusal?: Stall;
 }
@@ -113,7 +113,7 @@ async function askTenants(
   { groups }: ClusterView,
   { access, signal }: Context,
 ): Promise<TenantsOfGroup[]> {
-  // A group that does not serve yet may not have fetched them.
+  // A group that does not serve yet may not have fetched the tenants.
   const serving = groups.filter(({ isServing }) => isServing);
   const answers = await Promise.all(
     (serving.length > 0 ? serving : groups).map(async ({ address, ...place }) => {
@@ -154,7 +154,7 @@ function whyRefused(
   );
 }
 
-/** A broker that lacks the tenant would not keep its users inside. */
+/** A broker that lacks the tenant would not confine the tenant's users. */
 function withOwn(scope: Scope, name: string, declared: DeclaredTenant | undefined): Scope {
   if (declared?.isValid === false) return { ...scope, awaited: whyUnknown(name) };
   if (scope.isUnknown) return scope;

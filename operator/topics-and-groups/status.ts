@@ -32,7 +32,7 @@ export function withProblem<Settings>(
   return { ...stalled(problem.reason, problem.message), actions: plan.actions, requeueAfterMs };
 }
 
-/** For a change beside the plan, which has not been read back yet. */
+/** For a change that was made outside the plan and has not been read back yet. */
 export function withPending<Settings>(
   plan: EntityPlan<Settings>,
   message: string,
@@ -73,7 +73,7 @@ export function entityStatus(
   };
 }
 
-/** The number of broker groups that have it as the spec says. */
+/** The number of broker groups that have the entity as the spec says. */
 export function syncedBrokers(
   { brokers }: Observed<unknown>,
   { actions }: EntityPlan<unknown>,

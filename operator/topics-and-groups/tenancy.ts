@@ -20,18 +20,18 @@ export interface LiveTenant extends KubeObject {
 export interface DeclaredTenant {
   readonly name: string;
   readonly objectName: string;
-  /** Those that the brokers have accepted; before that, those of the spec. */
+  /** The prefixes that the brokers have accepted; until then, the prefixes of the spec. */
   readonly prefixes: readonly string[];
-  /** Empty while it is being deleted. */
+  /** Empty while the Tenant is being deleted. */
   readonly namespaces: readonly string[];
   /** Whether this object manages the tenant of that name. */
   readonly isClaimed: boolean;
   readonly keepsRules: boolean;
-  /** With a spec that this operator cannot use, its namespaces wait. */
+  /** False if this operator cannot use the spec; the tenant's namespaces then wait. */
   readonly isValid: boolean;
 }
 
-/** Only those in the namespace of the cluster count, so no team can declare one. */
+/** Only Tenants in the cluster's namespace count, so no team can declare a tenant. */
 export function tenantsOf(caches: Caches, cluster: Key): DeclaredTenant[] {
   return tenantsAmong(
     caches.of<LiveTenant>(resources.tenants).all(cluster.namespace),
@@ -81,7 +81,7 @@ export function whyContested(
   );
 }
 
-/** The use of a tenant changes all the time, and matters to no other object. */
+/** The usage figures of a tenant change all the time, and matter to no other object. */
 export function followTenants(keysOf: (cluster: Key, caches: Caches) => readonly Key[]): Follow {
   return {
     resource: resources.tenants,

@@ -1,8 +1,8 @@
 /**
  * The part of a User's rules that its namespace may give. Pure.
  *
- * Brokers keep the users of a tenant inside it, but let other users go wherever their rules say. So
- * these lose the rules that lead into a tenant, and their wildcards get denials for its names.
+ * Brokers confine a tenant's users to the tenant, but let other users go wherever their rules say. So
+ * other users lose rules that lead into a tenant, and their wildcards get denials for its names.
  */
 import { findRule, ownsName, rulesOf, startsOfNames, whyOutside } from '../../access/mod.ts';
 import type { PolicyEntry, StoredUser, TenantInfo } from '../../client/mod.ts';
@@ -10,7 +10,7 @@ import type { KnownTenant, Scope } from '../topics-and-groups/scope.ts';
 
 export interface BoundedRules {
   readonly entries: readonly PolicyEntry[];
-  /** Undefined also while it keeps a rule that leads out of its tenant. */
+  /** Also undefined while the user keeps a rule that leads out of its tenant. */
   readonly tenant: string | undefined;
   readonly problems: readonly string[];
 }
@@ -26,11 +26,11 @@ interface Facts {
 interface Verdict {
   readonly isKept: boolean;
   readonly problem?: string | undefined;
-  /** The resources to deny, so that it can be kept. */
+  /** The resources to deny, so that the action can be kept. */
   readonly denied?: readonly string[];
 }
 
-/** With more, brokers might refuse the rules for their size, and the wildcard would stay open. */
+/** With more denials, brokers might refuse the rules as too large, and the wildcard would stay open. */
 const DENIALS_MAX = 600;
 const EVERY_TOPIC = allowingAll('Topic:*');
 const FOR_NOW = 'kept for now by `keepExistingRules`';
@@ -115,7 +115,7 @@ function allowingAll(resource: string) {
   return rulesOf([{ entries: [{ resource, actions: ['All'], decision: 'Allow' }] }]);
 }
 
-/** The denials that keep a rule out of the tenant; undefined if nothing would be left of it. */
+/** The denials that keep a rule out of the tenant; undefined if nothing of the rule would be left. */
 function denialsFor(
   { type, name, isPrefix }: ReturnType<typeof rulesOf>[number],
   tenant: KnownTenant,

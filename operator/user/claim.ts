@@ -1,7 +1,8 @@
 /**
  * The user that a `User` has made, and the tenant that is responsible for it. Pure.
  *
- * Invariant: it follows from the status, `clusterRef` and the Tenants, none of which a team can change.
+ * Invariant: the claim depends only on the status, `clusterRef` and the Tenants, which no team can
+ * change.
  */
 import { type Caches, resources } from '../kube/mod.ts';
 import { type ClusterView, clusterView } from '../topics-and-groups/cluster-view.ts';
@@ -13,12 +14,12 @@ import { type DeclaredTenant, tenantsOf, tenantsWith } from '../topics-and-group
 export interface Claim {
   readonly name: string;
   readonly namespace: string;
-  /** With its brokers, also if the namespace is not allowed. */
+  /** The cluster with its brokers, even if the namespace is not allowed. */
   readonly cluster: ClusterView;
   readonly isAllowed: boolean;
-  /** No Tenant decides about its namespace. The user only loses rules that reach into tenants. */
+  /** No Tenant decides about the namespace. The user only loses rules that reach into tenants. */
   readonly isOnlyNarrowed: boolean;
-  /** The first tenant of its namespace, whether or not the user could join it. */
+  /** The first tenant of the namespace, whether or not the user could join that tenant. */
   readonly tenant: string | undefined;
   /** The Tenants of the cluster. */
   readonly tenants: readonly DeclaredTenant[];
@@ -51,7 +52,7 @@ function findListing(claim: Omit<Claim, 'tenant'>): string | undefined {
   return first?.isValid && second === undefined ? first.name : undefined;
 }
 
-/** With `keepExistingRules`, one of the `allowedNamespaces` takes its users back out of the tenant. */
+/** With `keepExistingRules`, one of the `allowedNamespaces` keeps its users on leaving the tenant. */
 export function namespaceState(claim: Claim): 'kept' | 'takenBack' | 'unknown' {
   const { cluster, isAllowed, namespace, tenant, tenants } = claim;
   if (tenant === undefined || namespace === cluster.namespace) return 'kept';

@@ -20,7 +20,7 @@ import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 
 /** Proxies learn a password within ten seconds, and only then may clients get it. */
 const ANNOUNCING_MS = 15_000;
-/** The Secrets of people are not watched. */
+/** Secrets that people have made are not watched, so they are polled. */
 const OWN_SECRET_POLL_MS = 30_000;
 
 export interface UserCredentials {
@@ -35,7 +35,7 @@ interface Facts {
   readonly cluster: ClusterView;
   /** The passwords that each broker group has; undefined if it has none or does not answer. */
   readonly known: readonly (Partial<Record<keyof Passwords, string | undefined>> | undefined)[];
-  /** After this site has taken over: clients have these, so they replace generated ones. */
+  /** After this site has taken over: the passwords that clients have. They replace generated ones. */
   readonly inherited: Facts['known'][number];
   /** The request for which the inherited password was made. */
   readonly doneRequest: string | undefined;

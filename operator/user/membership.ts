@@ -12,7 +12,7 @@ import { whyNoSignIn } from './subjects.ts';
 export interface Membership extends Omit<BoundedRules, 'problems'> {
   /** Why nothing may be changed. */
   readonly refusal?: Stall | undefined;
-  /** What is left out. It must not keep an existing user from a new password, or from being disabled. */
+  /** What is left out of the spec. An existing user can still get a new password, or be disabled. */
   readonly problem?: Stall | undefined;
 }
 
@@ -24,7 +24,7 @@ export function membershipOf(
 ): Membership {
   const { observed, scope } = seen;
   if (observed.brokers.every(({ found }) => found === undefined)) {
-    // Of two reasons, the name is the one that its author can mend.
+    // If both reasons apply, report the name, because the object's author can correct it.
     const isSecond = observed.olderDuplicate && scope.answers.length > 0 && !scope.awaited;
     const refusal = isSecond ? whyForeignUser(object, user, scope, []) : undefined;
     return { entries: [], tenant: undefined, refusal };
@@ -59,7 +59,7 @@ function whyForeignUser(
   if (isTrusted) return undefined;
   const isClaimed = status?.userName !== undefined;
   const name = userName(user);
-  // Equal settings prove whose user it is only with a password or a service account.
+  // Equal settings prove who owns the user only if they include a password or a service account.
   const mayProve =
     own === undefined && (hasPassword(user) || user.spec.serviceAccountName !== undefined);
   const isOurs = ({ tenant }: WholeUser) =>

@@ -51,7 +51,7 @@ const kind: EntityKind<WholeUser> = {
   remove: (access, { address, name, signal }) => access.removeUser(address, name, signal),
 };
 
-/** A new grant makes rules possible, and its end takes them away. */
+/** A new grant makes more rules possible, and removing the grant takes these rules away. */
 const GRANTS: Follow = {
   resource: resources.tenants,
   matter: (tenant) => (tenant as LiveTenant).status?.granted ?? [],
@@ -101,7 +101,7 @@ async function reconcile(live: LiveEntity, context: Context): Promise<Outcome> {
   return earliestOf(said.requeueAfterMs);
 }
 
-/** Written first, because any later step may fail. */
+/** The tenant is written to the status first, because any later step may fail. */
 async function noteTenant(
   object: LiveEntity,
   tenant: string | undefined,
@@ -152,7 +152,7 @@ async function sync(
   };
 }
 
-/** The tenant is noted until neither its namespace nor the user on any broker group is in it. */
+/** The status names the tenant until the namespace, and the user on every broker group, have left it. */
 function claimOf(
   name: string,
   seen: Seen<WholeUser>,
@@ -212,7 +212,7 @@ function findInherited(seen: Seen<WholeUser>): WholeUser | undefined {
   return scope.isTrusted || isOwn ? user : undefined;
 }
 
-/** An object of another namespace may take over no user but those of its tenant. */
+/** An object in another namespace may take over only users of its own tenant. */
 function restricted(
   { observed, scope }: Seen<WholeUser>,
   problem: Stall | undefined,

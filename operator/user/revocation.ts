@@ -1,8 +1,8 @@
 /**
  * Takes rights from a claimed user: disables it, narrows its rules, or deletes it (ADR 64).
  *
- * Invariants: it starts from what the brokers have, so it needs no valid spec, no Secret and no
- * membership; it never gives a right.
+ * Invariants: a revocation starts from what the brokers have, so it needs no valid spec, no Secret and
+ * no membership; it never gives a right.
  */
 import type { WholeUser } from '../../client/mod.ts';
 import type { User } from '../../manifest/mod.ts';
@@ -41,8 +41,8 @@ interface Result {
 }
 
 /**
- * `sync` applies the spec, if the namespace may. It goes first, so that a new rule is there before
- * the wildcard that it replaces is removed.
+ * `sync` applies the spec, if the namespace is allowed to. It runs first, so that a new rule exists
+ * before the wildcard that the rule replaces is removed.
  */
 export async function withRevocation(
   facts: Facts,
@@ -113,7 +113,7 @@ async function remove(facts: Facts, deletedForMs: number, context: Context) {
   return withRefusals(plan, await act({ ...claim, kind, object, context }, plan.actions));
 }
 
-/** As written, and perhaps invalid. */
+/** The spec as it was written, which may be invalid. */
 function specOf({ spec }: LiveEntity): Partial<Record<keyof User['spec'], unknown>> {
   return spec;
 }
@@ -145,8 +145,8 @@ async function findScope(claim: Claim, context: Context): Promise<Scope | undefi
 }
 
 /**
- * While its Tenant is refused, invalid or in conflict, a user is treated as with `keepExistingRules`:
- * its application goes on, but all other tenants are closed to it.
+ * While a Tenant is refused, invalid or in conflict, its users are treated as with `keepExistingRules`:
+ * their applications keep working, but all other tenants are closed to them.
  */
 function whileWaiting(claim: Claim, { answers, isTrusted, tenants }: Scope): Scope {
   const listing = tenantsWith(claim.tenants, claim.namespace).map(({ name }) => name);
@@ -172,7 +172,7 @@ function narrowed(user: WholeUser, scope: Scope | undefined): WholeUser {
   return { ...user, policies };
 }
 
-/** The cache is also empty while the operator may not read Tenants, which must stop no application. */
+/** The cache is also empty while the operator may not read Tenants. That must not stop applications. */
 async function isTakenBack(claim: Claim, { client }: Context): Promise<boolean> {
   if (namespaceState(claim) !== 'takenBack') return false;
   const { namespace, clusterName } = claim.cluster;

@@ -1,8 +1,8 @@
 /**
  * What a User notes at a standby. Pure.
  *
- * The brokers do not say for which request a password was made. So a request counts as carried out if
- * the primary still served a while after it. Any other is carried out when this site takes over.
+ * The brokers do not say for which request a password was made. So a request counts as done if the
+ * primary still served a while later. Other requests are carried out when this site takes over.
  */
 import { annotations, hashText } from '../../manifest/mod.ts';
 import { timeText } from '../kube/mod.ts';

@@ -12,7 +12,7 @@ import { type Caches, resources, type Stall } from '../kube/mod.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 import type { Seen } from '../topics-and-groups/observe.ts';
 
-/** A password ends only when the cluster accepts what replaces it, or when the spec says so. */
+/** A password is removed only when the cluster accepts its replacement, or when the spec says so. */
 export function keepingPassword(
   user: User,
   { cluster, observed }: Seen<WholeUser>,

@@ -12,7 +12,7 @@ export interface AddOnCondition {
 
 const WORDS_LENGTH_MAX = 700;
 
-/** Without those about an earlier spec. */
+/** Leaves out the conditions about an earlier spec. */
 export function currentConditions(
   { metadata: { generation } }: KubeObject,
   all: readonly AddOnCondition[] = [],
@@ -20,7 +20,7 @@ export function currentConditions(
   return all.filter(({ observedGeneration = generation }) => observedGeneration === generation);
 }
 
-/** Its reason and message, in one line. */
+/** The reason and message of the condition, in one line. */
 export function wordsOf({ reason, message }: AddOnCondition): string {
   const words = [reason, message].filter(Boolean).join(': ');
   return words.replaceAll(/\s+/g, ' ').trim().slice(0, WORDS_LENGTH_MAX);

@@ -5,7 +5,7 @@
 import { annotations, findBytes, leftByArgoCd, type StorageSpec } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
 
-/** The fields that are read of a PersistentVolumeClaim. */
+/** The fields of a PersistentVolumeClaim that the operator reads. */
 export interface LiveClaim extends KubeObject {
   readonly spec: {
     readonly storageClassName?: string;
@@ -29,12 +29,12 @@ export interface LiveClaim extends KubeObject {
 export interface ClaimFacts {
   readonly name: string;
   readonly uid: string;
-  /** The value of its annotation; undefined for a claim that no pod of ours has used. */
+  /** The value of the owner annotation; undefined for a claim that no pod of ours has used. */
   readonly owner: string | undefined;
   readonly drainedAt: string | undefined;
   /** Absent in a copy of a claim, whose annotation names another UID. */
   readonly tierId?: string;
-  /** Whether it has the annotations that keep Argo CD from deleting it. */
+  /** Whether the claim has the annotations that keep Argo CD from deleting it. */
   readonly isGuarded: boolean;
   readonly phase: 'Pending' | 'Bound' | 'Lost';
   /** The PersistentVolume; undefined before there is one. */
@@ -43,14 +43,14 @@ export interface ClaimFacts {
   /** The actual size; undefined before there is a volume. */
   readonly capacityBytes: number | undefined;
   readonly storageClass: string | undefined;
-  /** Whether the storage class that it needs next does not exist; left out when that was not checked. */
+  /** Whether the storage class that the claim needs next is missing; absent if not checked. */
   readonly isClassMissing?: boolean;
   readonly volumeAttributesClass: string | undefined;
   /** Since when the file system has been waiting to grow to the size of its volume. */
   readonly fileSystemPendingSinceMs: number | undefined;
-  /** Why it cannot grow. */
+  /** Why the volume cannot grow. */
   readonly failure: string | undefined;
-  /** UIDs of its owners: it is deleted with them. */
+  /** The UIDs of the claim's owners. The claim is deleted with its owners. */
   readonly owners: readonly string[];
   readonly createdAtMs: number;
   readonly isDeleting: boolean;
@@ -86,7 +86,7 @@ function tierIdOf(marks: Readonly<Record<string, string>>, uid: string): { tierI
   return tierId !== undefined && markedUid === uid ? { tierId } : {};
 }
 
-/** Whether it is to be replaced by a claim of another storage class. */
+/** Whether the claim has to be replaced by a claim of another storage class. */
 export function isMoving({ storageClass }: ClaimFacts, storage: StorageSpec): boolean {
   return storage.migrate && (storage.storageClassName ?? storageClass) !== storageClass;
 }

@@ -104,7 +104,7 @@ function foreignClaims(units: readonly ObservedUnit[]): VolumeProblem[] {
   );
 }
 
-/** Claims of running pods that are being deleted. */
+/** The claims that are being deleted while their pods run. */
 function beingDeleted(
   units: readonly ObservedUnit[],
   { lastCopies, replacements }: WorkloadFacts['plan'],

@@ -6,7 +6,7 @@ import { annotations, type Gate, gates } from '../../manifest/mod.ts';
 
 export interface HeldGate {
   readonly gate: Gate;
-  /** What it waits for. */
+  /** What the gate waits for. */
   readonly message: string;
 }
 

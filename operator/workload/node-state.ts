@@ -41,10 +41,10 @@ export function stateOfNode({ spec }: LiveNode): NodeState {
   return taints.includes(UNREACHABLE) ? 'Unreachable' : 'Present';
 }
 
-/** By the cached object of a pod, so that its node is read once for each change of the pod. */
+/** Keyed by the cached pod object, so that the node is read once for each change of the pod. */
 const zones = new WeakMap<LivePod, string | undefined>();
 
-/** Undefined if the pod has no node, the node has no zone, or it may not be read. */
+/** Undefined if the pod has no node, the node has no zone, or the operator may not read nodes. */
 export async function findZone(
   { client }: Pick<Context, 'client'>,
   pod: LivePod | undefined,

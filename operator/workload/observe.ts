@@ -86,7 +86,7 @@ export async function claimsOf(
   return live === undefined ? [] : [await withClass(context, claimFacts(live), storage)];
 }
 
-/** Whether the storage class lets volumes grow; looked up only when one has to. */
+/** Whether the storage class lets volumes grow; looked up only when a volume has to grow. */
 export async function findGrowable(
   units: readonly Pick<ObservedUnit, 'claims'>[],
   { size }: StorageSpec,
@@ -121,7 +121,7 @@ export function podsOfComponent(
     .filter(({ metadata }) => metadata.labels?.[labels.component.name] === component);
 }
 
-/** Their addresses; undefined while the NameServer is missing or invalid. */
+/** The addresses of the name servers; undefined while the NameServer is missing or invalid. */
 export function findNameServers(
   { ref, addresses = [] }: Reference,
   namespace: string,

@@ -38,7 +38,7 @@ export interface Workload {
   readonly units: readonly ObservedUnit[];
   /** By the name of the unit. */
   readonly keptData?: ReadonlyMap<string, KeptData>;
-  /** Whether it should have no pods for now. */
+  /** Whether the workload should have no pods for now. */
   readonly isSuspended: boolean;
   /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
   readonly keepsPods?: boolean | undefined;
@@ -63,7 +63,7 @@ export interface PlanRules
   readonly isRisky: boolean;
   /** Further gates that keep pods from being replaced. */
   readonly held?: readonly HeldGate[];
-  /** The same for single units, by name. */
+  /** Such gates for single units, by the name of the unit. */
   readonly heldByUnit?: ReadonlyMap<string, readonly HeldGate[]>;
 }
 
@@ -71,7 +71,7 @@ export interface UnitPlan {
   readonly volumes: VolumePlan;
   readonly replacements: ReplacementPlan;
   readonly roll: RollPlan;
-  /** Why the pod of a unit must not stop, by its name. */
+  /** Why the pod of a unit must not stop, by the name of the unit. */
   readonly lastCopies: ReadonlyMap<string, string>;
   readonly isPaused: boolean;
   /** Whether every wanted unit has a ready pod of the newest template, and no roll is under way. */
@@ -199,8 +199,8 @@ export function chooseDisruption<Own = never>(
 }
 
 /**
- * Recreates a StatefulSet only after the status has noted it, so that an operator that finds none
- * knows why.
+ * Recreates a StatefulSet only after the status has noted this step, so that an operator that finds no
+ * StatefulSet knows why.
  */
 function notedRecreate(
   units: readonly ObservedUnit[],

@@ -73,7 +73,7 @@ export function creationProblem(failure: string): ApiProblem | undefined {
   return isRefused ? { reason: 'PodRefused', message: failure } : undefined;
 }
 
-/** Warnings of a node that explain why a pod does not start; its status does not have them. */
+/** Warnings of a node that explain why a pod does not start; the pod's status lacks them. */
 const START_WARNINGS: readonly string[] = [
   'FailedAttachVolume',
   'FailedCreatePodSandBox',
@@ -81,10 +81,10 @@ const START_WARNINGS: readonly string[] = [
   'FailedToRetrieveImagePullSecret',
 ];
 
-/** From this age on, a pod that is not ready is worth a request for its events. */
+/** The events of a pod that is not ready are read only from this age on. */
 const SLOW_START_MS = 5_000;
 
-/** Adds the warnings of its node to the trouble of a pod that is slow to start. */
+/** For a pod that is slow to start, adds the node's warnings to the pod's `trouble`. */
 export async function withWarning(
   { client, clock }: Pick<Context, 'client' | 'clock'>,
   namespace: string,

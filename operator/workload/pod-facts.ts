@@ -16,7 +16,7 @@ interface ContainerState {
   };
 }
 
-/** The fields that are read of a Pod. */
+/** The fields of a Pod that the operator reads. */
 export interface LivePod extends KubeObject {
   readonly spec?: { readonly nodeName?: string };
   readonly status?: {
@@ -58,15 +58,15 @@ export interface PodFacts {
   readonly isReady: boolean;
   /** When `isReady` changed last. */
   readonly readinessSinceMs: number;
-  /** Whether Kubernetes has lost contact to its node, and no longer knows its state. */
+  /** Whether Kubernetes has lost contact to the pod's node, and no longer knows the pod's state. */
   readonly isCutOff: boolean;
   readonly ip: string | undefined;
   readonly node: string | undefined;
   readonly isDeleting: boolean;
-  /** The end of its termination grace period, once it is being deleted. */
+  /** The end of the termination grace period, once the pod is being deleted. */
   readonly goneByMs: number | undefined;
   readonly trouble: Trouble | undefined;
-  /** Hash of the settings it has confirmed. */
+  /** The hash of the settings that the process has confirmed. */
   readonly configApplied: string | undefined;
   readonly roleLabel: string | undefined;
   readonly hasInSyncLabel?: boolean;
@@ -98,12 +98,12 @@ export function podFacts({ metadata, spec = {}, status = {} }: LivePod): PodFact
   };
 }
 
-/** Why it does not run, if that is known. What a silent node has said last is out of date. */
+/** Why the pod does not run, if that is known. The last report of a silent node is out of date. */
 export function findCause({ isCutOff: isSilent, node, trouble }: PodFacts): string | undefined {
   return isSilent ? `its node ${node} does not answer` : trouble?.message;
 }
 
-/** The version that all of them run; undefined while they run several, or none. */
+/** The version that all pods run; undefined if they run several versions, or none. */
 export function commonVersion(pods: readonly PodFacts[]): string | undefined {
   const versions = new Set(pods.map(({ version }) => version));
   const [running] = versions;
@@ -117,7 +117,7 @@ const PULL_FAILURES: readonly string[] = [
   'ErrImageNeverPull',
 ];
 
-/** Every pod waits for these at first. */
+/** Every pod waits for these reasons at first. */
 const USUAL: readonly string[] = ['', 'ContainerCreating', 'PodInitializing'];
 
 type PodStatus = NonNullable<LivePod['status']>;

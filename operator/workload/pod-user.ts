@@ -1,4 +1,4 @@
-/** Leaves the ids of pods to a platform that assigns them, and that would refuse ours. */
+/** Lets the platform choose the user and group ids of pods, if it assigns them and would refuse ours. */
 import type { PodOptions } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
 

@@ -55,7 +55,7 @@ export interface ReconcilePass<Live, Manifest, Observed, Plan> {
 export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   readonly read: (object: Live) => { readonly manifest: Manifest } | Unusable;
   readonly observe: (object: Live, manifest: Manifest, context: Context) => Promise<Observed>;
-  /** The values that its pod templates take from other objects. */
+  /** The values that the kind's pod templates take from other objects. */
   readonly referred?: (observed: Observed) => unknown;
   readonly plan: (observed: Observed, keys: KeyTable) => Plan;
   readonly objects: (pass: ReconcilePass<Live, Manifest, Observed, Plan>) => readonly Desired[];
@@ -131,7 +131,7 @@ function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {
   return actionsOf<unknown>(plan).length > 0 || isRolling || volumes.recreate.size > 0;
 }
 
-/** `manifest`, with an image from `repository` where it names none. */
+/** Returns `manifest`, with an image from `repository` if the manifest names no image. */
 export function withImage<T extends { readonly spec: ImageSpec }>(
   manifest: T,
   repository: string,

@@ -4,7 +4,7 @@ import { isNew, type ObservedUnit } from './unit.ts';
 
 type Spread = StatedCondition<'Spread'>;
 
-/** `needed`: how many pods of one StatefulSet must work for it to serve. */
+/** `needed`: how many pods of one StatefulSet must work for the StatefulSet to serve. */
 export function spreadCondition(units: readonly ObservedUnit[], needed: number): Spread {
   const type = 'Spread';
   const wanted = units.filter(({ isWanted }) => isWanted);

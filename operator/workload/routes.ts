@@ -23,7 +23,7 @@ export interface Routing {
   readonly context: Context;
 }
 
-/** Why a route does not work. Without a reason, it only waits. */
+/** Why a route does not work. A route without a `reason` is only waiting. */
 export type RouteTrouble = ApiProblem | { readonly message: string };
 
 interface LiveRoute extends KubeObject {
@@ -32,7 +32,7 @@ interface LiveRoute extends KubeObject {
   };
 }
 
-/** Deletes its other routes of `kinds`. Throws errors that a retry may solve. */
+/** Also deletes the owner's other routes of `kinds`. Throws errors that a retry may solve. */
 export async function keepRoutes(
   routing: Routing,
   kinds: readonly Resource[],
@@ -89,7 +89,7 @@ async function removeOthers(
   try {
     if (await served.has(resource, context)) await sweep(context, object, resource, kept);
   } catch (error) {
-    // An operator without the rights has made none, and a deleted CRD has left none.
+    // Without the rights or without the CRD, no route of the operator can exist.
     if (!(error instanceof KubeError && [403, 404].includes(error.status))) throw error;
   }
 }

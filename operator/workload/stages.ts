@@ -21,7 +21,7 @@ const APPLIES_AT_ONCE = 4;
 export interface Stages {
   readonly context: Context;
   readonly object: KubeObject;
-  /** Added to as stages fail. */
+  /** Each failed stage adds its error. */
   readonly failures: Error[];
 }
 
@@ -100,7 +100,7 @@ function mountsAny(workload: Mounting, configMaps: readonly Desired[]): boolean 
   return configMaps.some(({ metadata }) => mounted?.includes(metadata.name) === true);
 }
 
-/** Changes that the status must not call done: those just made, and those that failed. */
+/** The changes that the status must not report as done: the ones just made, and the failed ones. */
 export function unsettledOf({ failures }: Stages, { changed }: Applied): string[] {
   const failed = failures.map(({ message }) => `it is tried again: ${message}`);
   return [...changed.map((name) => `${name} was just changed`), ...failed];

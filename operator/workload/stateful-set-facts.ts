@@ -2,7 +2,7 @@
 import type { ClaimTemplate } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
 
-/** The fields that are read of a StatefulSet. */
+/** The fields of a StatefulSet that the operator reads. */
 export interface LiveStatefulSet extends KubeObject {
   readonly spec: {
     readonly replicas?: number;
@@ -26,7 +26,7 @@ export interface SetFacts {
    * template: before that, it is unknown which pods are outdated.
    */
   readonly updateRevision: string | undefined;
-  /** Whether it was changed, and Kubernetes has not tried to create pods from the change yet. */
+  /** Whether the set was changed, and Kubernetes has not tried to create pods from the change yet. */
   readonly hasUntriedChange: boolean;
   readonly claimTemplates: readonly ClaimTemplate[];
   readonly createdAtMs: number;

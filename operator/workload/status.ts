@@ -66,7 +66,7 @@ export function commonStatus(
   };
 }
 
-/** The phase of what needs a person. It has not failed while it serves its clients. */
+/** The phase of a workload that needs a person. It is not `Failed` while it serves its clients. */
 export function stalledPhase(serves: boolean): Phase {
   return serves ? 'Degraded' : 'Failed';
 }

@@ -9,7 +9,7 @@ interface StorageClass extends KubeObject {
 
 type Asking = Pick<Context, 'client'>;
 
-/** Undefined when that is unknown: then the operator tries to grow the claim. */
+/** Returns undefined if that is unknown; the operator then tries to grow the claim. */
 export async function findExpandable(
   context: Asking,
   name: string | undefined,
@@ -21,7 +21,7 @@ export async function findExpandable(
     : found.allowVolumeExpansion === true;
 }
 
-/** Adds whether the storage class is missing that a claim waits for, or that it is to move to. */
+/** Adds `isClassMissing`, for the storage class that the claim waits for or has to move to. */
 export async function withClass(
   context: Asking,
   claim: ClaimFacts,

@@ -13,7 +13,7 @@ import type { VolumeLoss } from './volumes/reach.ts';
 
 export interface ObservedUnit {
   readonly name: string;
-  /** Whether the spec asks for it; other units are being removed. */
+  /** Whether the spec asks for the unit; other units are being removed. */
   readonly isWanted: boolean;
   /** Name of the StatefulSet that makes its pod. */
   readonly setName: string;
@@ -37,16 +37,16 @@ export interface ObservedUnit {
   /** The current settings of its process. */
   readonly settings: Settings | undefined;
   readonly was: LastUnitStatus | undefined;
-  /** Its place among units that hold the same data; absent if no other unit can replace it. */
+  /** The unit's place among units with the same data; absent if no other unit can replace it. */
   readonly membership?: Membership;
 }
 
 /** A member of a broker group or of the controllers. */
 export interface Membership {
   readonly group: string;
-  /** Whether it has everything that the group has acknowledged; undefined: unknown. */
+  /** Whether the member has everything that the group has acknowledged; undefined: unknown. */
   readonly isInSync: boolean | undefined;
-  /** Whether it is the master, or the leading controller: its pod is replaced last. */
+  /** Whether the member is the master or the leading controller, whose pod is replaced last. */
   readonly isLeader: boolean;
 }
 
@@ -55,7 +55,7 @@ export interface Foreign {
   readonly message: string;
 }
 
-/** What the last status says about it. */
+/** What the last status says about a unit. */
 export interface LastUnitStatus {
   readonly phase?: Phase;
   /** The last deletion of its pod by the operator. */
@@ -93,12 +93,12 @@ export function isServing({ pod, answers }: Pick<ObservedUnit, 'pod' | 'answers'
   return pod?.isReady === true && answers === true;
 }
 
-/** Whether it has never served. */
+/** Whether the unit has never served. */
 export function isNew({ was }: Pick<ObservedUnit, 'was'>): boolean {
   return was?.phase === undefined || was.phase === 'Pending' || was.phase === 'Creating';
 }
 
-/** Why it does not serve, for a person. */
+/** Why the unit does not serve, for a person. */
 export function whyNotServing(unit: ObservedUnit): string {
   const { name, pod, foreign, claims, creationFailure } = unit;
   if (foreign !== undefined) return `${name}: ${foreign.message}`;

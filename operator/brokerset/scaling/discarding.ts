@@ -1,6 +1,6 @@
 /**
- * Only brokers remove objects from the bucket. So before a group goes, its brokers are restarted with
- * tiered storage switched off, and it waits until its master has no tiered file. Pure.
+ * Only brokers remove objects from the bucket. So before a group is removed, its brokers restart with
+ * tiered storage switched off, and the removal waits until the master has no tiered file. Pure.
  */
 import { approvalCommand, isApproved } from '../approvals.ts';
 import type { ObservedGroup } from '../observed.ts';

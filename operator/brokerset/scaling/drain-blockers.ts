@@ -34,7 +34,7 @@ export interface Block extends DrainBlock {
 
 const BLOCKERS_SHOWN = 5;
 
-/** The reason why `leaving` cannot be removed now. One that `keepsHistory` may have unread messages. */
+/** Why `leaving` cannot be removed now. With `keepsHistory`, it may have unread messages. */
 export function findBlock(
   leaving: ObservedGroup,
   facts: ScalingFacts,
@@ -81,7 +81,7 @@ function listOf(shown: readonly string[], more: number): string {
   return `${shown.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }
 
-/** A group that serves its history gets new `Topic`s too, but no producer has written to them there. */
+/** A group that serves its history also gets new `Topic`s, but nobody has written to them there. */
 function topicsInUse({ contents = [], file, topics = [] }: ObservedGroup, { spec }: ScalingFacts) {
   if (spec.tiering === undefined || writeAccessOf(file ?? {}) === 'Open') return topics;
   const used = contents.filter(({ queues }) => queues.some(({ offsetMax }) => offsetMax > 0));
@@ -116,7 +116,7 @@ export function findGroupsToCopy(
   return undefined;
 }
 
-/** What does not go away when consumers read. */
+/** The blockers that remain even when consumers have read everything. */
 function lastingBlockers(
   topics: readonly TopicSettings[],
   contents: readonly TopicContents[],

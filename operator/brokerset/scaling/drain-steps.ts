@@ -18,7 +18,7 @@ type DrainStep =
 export interface DrainNote {
   readonly step: DrainStep;
   readonly sinceMs: number;
-  /** When it became the group that is removed next. */
+  /** When the group became the next one to be removed. */
   readonly startedMs: number;
   readonly blockers: readonly string[];
   /** Only in the step `History`. */

@@ -30,7 +30,7 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
   const access = leavingAccess(leaving);
   if (access === 'Closed') return planClosed(leaving, facts);
   if (isPastChecking(leaving)) return planStop(leaving, facts);
-  // Its pods are replaced in this step, so their silence must not begin the checks again.
+  // This step replaces the group's pods, so a missing answer must not restart the checks.
   if (leaving.was?.drain?.step === 'Discarding') return planEnd(leaving, facts);
   return planChecks(leaving, access, facts);
 }
@@ -63,7 +63,7 @@ function planEmptying(
   blocked: Block | undefined,
   facts: ScalingFacts,
 ): Draining {
-  // Under load it is never empty before it is closed.
+  // A group under load never becomes empty until it is closed for writing.
   const access = 'ReadOnly';
   const history = findHistory(leaving, facts);
   const isEmpty = blocked === undefined && history === undefined;
@@ -79,8 +79,8 @@ function planEmptying(
 }
 
 /**
- * A group that never opened is empty. One on kept claims is not, and nobody can read from it, so it
- * leaves only if its claims are kept again.
+ * A group that never opened is empty, unless it has kept claims. Nobody can read the messages on such
+ * claims, so that group leaves only if its claims are kept again.
  */
 function planClosed(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const hasData = leaving.claims.some(({ drainedAt }) => drainedAt !== undefined);
@@ -106,7 +106,7 @@ function isToStop({ was }: ObservedGroup): boolean {
   return was?.drain?.step === 'Stopping';
 }
 
-/** A group that has timed out stays so even if it is empty for a moment: it takes messages again. */
+/** A timed-out drain stays timed out even if the group is briefly empty, as it takes messages again. */
 function isTimedOut(leaving: ObservedGroup, blocked: Block | undefined, facts: ScalingFacts) {
   const timeoutMs = parseDurationMs(facts.spec.drain.timeout);
   const isLate = timeoutMs > 0 && facts.nowMs - startOf(leaving, facts) >= timeoutMs;

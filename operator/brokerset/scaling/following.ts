@@ -23,7 +23,7 @@ import { hasNeverRun, isReturning } from './witnesses.ts';
 
 type Followed = BrokerSetStatus['followed'];
 
-/** The set with the groups that it has taken from the primary. */
+/** Returns the set, extended by the groups that it has taken from the primary. */
 export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): BrokerSet {
   const { spec } = brokerSet;
   if (followed === undefined) return brokerSet;
@@ -34,7 +34,7 @@ export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): Br
   return { ...brokerSet, spec: { ...spec, groups: indexes.length, retire } };
 }
 
-/** For the status, from which the next reconcile takes its groups. */
+/** The followed groups for the status, where the next reconcile reads them. */
 export function nextFollowed({ brokerSet, groups, inherited, site }: Observed): Followed {
   if (site?.newIndexes === undefined) return inherited;
   const { followed, newIndexes, written } = site;
@@ -88,7 +88,7 @@ export function findSiteWait(
     : `${group.name} waits for the other site to remove it. ${aloneAdvice(group, metadata)}`;
 }
 
-/** A group that began now might become a second primary. One with claims knows its role. */
+/** Holds new groups, which might become a second primary. A group with claims knows its role. */
 export function holdingNewGroups(plan: ReplicaPlan, { groups, site }: Observed): ReplicaPlan {
   if (site?.isInDoubt !== true) return plan;
   const held = groups

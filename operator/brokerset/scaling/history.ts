@@ -14,7 +14,7 @@ const HOUR_MS = 3_600_000;
 const CHECK_MS = 10 * 60_000;
 
 interface History {
-  /** Of its last message; undefined if the broker does not tell the time of one. */
+  /** When the last message expires; undefined if the broker does not tell a message's time. */
   readonly expiresMs: number | undefined;
 }
 
@@ -60,7 +60,7 @@ export function nextHistoryNote(group: ObservedGroup, facts: ScalingFacts): Drai
   };
 }
 
-/** A set that is being deleted must not stay for months. A standby follows the primary. */
+/** False for a set that is being deleted, which must not stay for months, and for a standby. */
 function keepsHistory({ isDeleting, site, spec }: ScalingFacts): boolean {
   return isDeleting !== true && site?.isFollowing !== true && historyReplicas(spec) > 0;
 }

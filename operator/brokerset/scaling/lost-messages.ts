@@ -1,10 +1,10 @@
 /**
- * Which brokers must stay for the messages that a promotion has lost (ADR 67). Each broker may have
- * another part of them, so a replica in sync is no copy. Pure.
+ * Decides which brokers must stay because they keep messages that a promotion has lost (ADR 67). Each
+ * broker may keep different messages, so a replica in sync does not count as a copy. Pure.
  *
- * Invariant: every step that gives up a broker or a readable volume asks here. It waits while the broker says
- * that it keeps some, and no approval changes that. For a broker that may keep some and does not answer,
- * it waits until a person approves.
+ * Invariant: every step that gives up a broker or a readable volume asks here. The step waits while the
+ * broker reports lost messages, and no approval changes that. If a broker may have lost messages and
+ * does not answer, the step waits until a person approves.
  */
 import type { BrokerSite, Found } from '../../admin/mod.ts';
 import { LOST_ADVICE } from '../../site/needed-actions.ts';
@@ -20,7 +20,7 @@ import { hasNeverRun } from './witnesses.ts';
 
 export interface LostMessageHolder {
   readonly name: string;
-  /** Undefined if it does not say. */
+  /** Undefined if the broker does not report the number. */
   readonly count: number | undefined;
 }
 
@@ -30,7 +30,7 @@ export function lostAt(site: Found<BrokerSite>): number {
   return typeof site === 'object' ? (site.lostMessages ?? 0) : 0;
 }
 
-/** The brokers that keep some, or may. Once `site` is removed, the last status says which may. */
+/** The brokers that keep lost messages, or may. After `site` is removed, the last status names them. */
 export function holdersOfLostMessages(group: ObservedGroup, { site }: Sites): LostMessageHolder[] {
   const { brokers, was } = group;
   // A broker that is not wanted and has no pod is not among `brokers`, but may have a volume.
@@ -64,7 +64,7 @@ export function keptBrokers(observed: Observed): ReadonlyMap<string, KeptData> {
   return kept;
 }
 
-/** For the removal of a group: says who is known to keep some, at either site. */
+/** For the removal of a group: says which brokers of either site are known to keep lost messages. */
 export function findLost(group: ObservedGroup): string | undefined {
   const other = { name: 'the other site', count: group.peerLostMessages };
   const { name = '', count } =
@@ -72,7 +72,7 @@ export function findLost(group: ObservedGroup): string | undefined {
   return count === undefined ? undefined : `${keepsText(name, count)}. ${LOST_ADVICE}`;
 }
 
-/** For the removal of a group: the name of a broker that may keep some, and does not say. */
+/** For the removal of a group: the name of a broker that may keep lost messages but does not tell. */
 export function findSilentBroker(group: ObservedGroup, sites: Sites): string | undefined {
   return holdersOfLostMessages(group, sites).find(({ count }) => count === undefined)?.name;
 }

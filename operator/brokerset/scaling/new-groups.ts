@@ -28,14 +28,14 @@ function accessUntilFilled(group: ObservedGroup, facts: ScalingFacts): WriteAcce
   // A StatefulSet without its ConfigMap belongs to a group that was opened before: the ConfigMap is
   // made first.
   if (!isNew && !isUnfilled) return 'Open';
-  // One that starts on claims in use is a witness of the returning group, and cannot wait for it.
+  // A group that starts on claims in use is a witness for the returning group, so it cannot wait.
   if ((isUnfilled || group.claims.length === 0) && facts.groups.some(isReturning)) return 'Closed';
   return facts.groups.some((other) => other !== group && isOpen(other)) ? 'Closed' : 'Open';
 }
 
 /**
  * The access to a group that is being removed, from its file, or from its drain step if the file is
- * lost. One that never started is closed, and so leaves like one that never opened.
+ * lost. A group that never started counts as closed, and leaves like a group that never opened.
  */
 export function leavingAccess(group: ObservedGroup): WriteAccess {
   const { brokers, file, was } = group;
@@ -53,7 +53,7 @@ export function awaitsBrokers(group: ObservedGroup, spec: BrokerSetSpec): boolea
   return isClosed && (inSyncOf(group) ?? 1) < inSyncReplicas(spec);
 }
 
-/** Whether topics can be copied from it, now or when it is up again. */
+/** Whether topics can be copied from the group, now or when it is up again. */
 export function isOpen({ isWanted, file }: ObservedGroup): boolean {
   return isWanted && file !== undefined && writeAccessOf(file) === 'Open';
 }
@@ -70,7 +70,7 @@ export function planFilling(facts: ScalingFacts): Filling {
   const serving = unfilled.filter(
     (group) => isServing(group) && (group.site?.role ?? 'primary') === 'primary',
   );
-  // One that returns may wait for a person, and must not hold up the others.
+  // A returning group may wait for a person, and must not delay other new groups.
   const ready = serving.find((group) => !isReturning(group));
   const returns = serving.filter(isReturning).map((group) => planReturn(group, reference, facts));
   if ((ready === undefined || reference === undefined) && returns.length > 0) {

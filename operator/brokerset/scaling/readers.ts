@@ -1,6 +1,6 @@
 /**
- * A group that leaves and its witnesses exchange their readers. Otherwise a reader could begin at
- * the end of the queues that wait for it, or be forgotten with the group that knew it. Pure.
+ * A leaving group and its witnesses exchange their readers. Otherwise a reader could begin at the end
+ * of queues that it has not read, or be forgotten when the group that knew it is gone. Pure.
  */
 import type { CopyReaders } from '../actions.ts';
 import type { Witness } from './witnesses.ts';

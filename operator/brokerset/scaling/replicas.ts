@@ -47,7 +47,7 @@ export interface ReplicaPlan {
    * after that state is removed, because their brokers would wait for the former ones.
    */
   readonly notYet: ReadonlySet<string>;
-  /** Why brokers that are to go stay until a person decides on their lost messages. */
+  /** Why unwanted brokers stay until a person decides about their lost messages. */
   readonly blocked: readonly string[];
   /** What each step waits for, for people. */
   readonly waiting: readonly string[];
@@ -135,7 +135,7 @@ function isWithoutData(group: ObservedGroup): boolean {
   return isNew(group) && group.claims.length === 0;
 }
 
-/** True if no broker has run with its claims. Any claims that exist were restored from a backup. */
+/** True if no broker has run with the group's claims. Existing claims were restored from a backup. */
 function isNew({ set, brokers, claims }: ObservedGroup): boolean {
   return (
     set === undefined &&
@@ -157,7 +157,7 @@ function keepsCopy({ claims, membership, pod }: ObservedBroker): boolean {
   return membership?.isInSync === true && !isGoing;
 }
 
-/** Why its last broker cannot be removed now. */
+/** Why the last broker of the group cannot be removed now. */
 function findShrinkBlock(group: ObservedGroup, pods: number): string | undefined {
   const { brokers, name } = group;
   const removed = brokers.find((one) => ordinalOf(one) >= pods && one.pod !== undefined);
@@ -207,9 +207,9 @@ function staleReplicas(group: ObservedGroup): ForgetBrokers | undefined {
 }
 
 /**
- * Controllers wait for a dead broker that may have more messages than a complete one that runs. They
- * cannot see that its pod has a new volume if the address has changed too. Without a complete broker,
- * the dead ones show what an election would lose.
+ * Controllers wait for a dead broker that may have more messages than a running, complete broker. They
+ * cannot see that the dead broker's pod has a new volume if the address has changed too. Without a
+ * complete broker, the dead brokers show what an election would lose.
  */
 function isOfNoUse({ isInSync }: Replica, { replicas, preview }: ObservedGroup): boolean {
   return replicas?.masterId === undefined ? preview?.hasCompleteBroker === true : !isInSync;

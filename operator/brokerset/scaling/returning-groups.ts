@@ -1,6 +1,6 @@
 /**
- * A group that returns on kept claims has missed every deletion. But what no witness has may also be
- * the last copy, so a person decides whether it is kept. Pure.
+ * A group that returns on kept claims has missed every deletion. But a topic, group or user that no
+ * witness has may also be the last copy, so a person decides whether it is kept. Pure.
  */
 import { hashText } from '../../../manifest/mod.ts';
 import { type Inventory, storedIn, type TopicContents } from '../../admin/mod.ts';
@@ -18,7 +18,7 @@ export interface Filling {
   readonly waiting: readonly string[];
 }
 
-/** `reference` is an open group of its own set. */
+/** `reference` is an open group of the same set. */
 export function planReturn(
   group: ObservedGroup,
   reference: ObservedGroup | undefined,
@@ -43,7 +43,7 @@ export function planReturn(
   const discarded = decide(group, found, facts);
   if ('question' in discarded) return wait(discarded.question);
   const leftovers = { ...discarded, witnesses: witnesses.map((it) => it.name) };
-  // Another set may have topics that are not meant for this one.
+  // Another set may have topics that are not meant for this set.
   const exceptTopics =
     reference === undefined
       ? [...(from.inventory?.topics ?? [])].filter((it) => !inventory?.topics.has(it))
@@ -69,7 +69,7 @@ function findLeftovers(
 ): Found | undefined {
   if (contents === undefined || own === undefined || users === undefined) return undefined;
   const groups = [...own.groups].filter((group) => !others.some((it) => it.groups.has(group)));
-  // These exist only on the brokers that have needed them, so they go with their group.
+  // Retry and dead-letter topics exist only where they were needed, so they follow their group.
   const ofGroups = new Set(groups.flatMap((group) => [`%RETRY%${group}`, `%DLQ%${group}`]));
   const topics = contents
     .filter(({ kind, topic }) => own.topics.has(topic) && (kind === 'user' || ofGroups.has(topic)))
@@ -82,7 +82,7 @@ function findLeftovers(
   return { topics: topics.map(({ topic }) => topic), groups, users, shown };
 }
 
-/** What may be deleted. An approval fits only this return and these names. */
+/** Decides what may be deleted. An approval is valid only for this return and these names. */
 function decide(
   { name, set }: ObservedGroup,
   found: Found,

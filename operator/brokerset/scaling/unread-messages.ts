@@ -15,7 +15,7 @@ import {
 
 export interface Blocker {
   readonly messages: number;
-  /** The description that follows their number. */
+  /** The description that follows the number of messages. */
   readonly what: string;
   readonly why: string;
 }
@@ -90,7 +90,7 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
   ]);
   const own = [...readersOf(topic.queues)].filter((it) => !topic.deletedReaders?.includes(it));
   const readers = new Set([...own, ...elsewhere]);
-  // A pull says nothing about the other members of a broadcasting group, so it claims no message.
+  // A pull says nothing about the other members of a broadcasting group, so it marks nothing as read.
   const lags = new Map(
     [...(topic.unpulled ?? [])].filter(([group, count]) => count > 0 && !readers.has(group)),
   );
@@ -141,7 +141,7 @@ function blockersOfLight(
   return [{ messages, what, why }];
 }
 
-/** Why messages that no group has read keep the broker group; undefined when they do not. */
+/** Why messages that no group has read block the removal; undefined if they do not. */
 function whyUnclaimedCount(
   { topic, kind, isCompacted, isLiteParent, isOrphaned }: TopicContents,
   { unclaimed, namesakes }: EmptinessOptions,

@@ -9,7 +9,7 @@ import type { ScalingFacts } from './leaving-groups.ts';
 
 export type Witness = Pick<OtherGroup, 'inventory' | 'name'>;
 
-/** Those of its own set come first. */
+/** The witnesses from the group's own set come first. */
 export function witnessesOf(
   group: ObservedGroup,
   { groups, otherGroups }: Pick<ScalingFacts, 'groups' | 'otherGroups'>,
@@ -17,13 +17,13 @@ export function witnessesOf(
   return [...groups.filter((other) => other !== group && isInUse(other)), ...otherGroups];
 }
 
-/** The names of those that do not answer; undefined if all do. */
+/** The names of the witnesses that do not answer; undefined if all answer. */
 export function findSilent(witnesses: readonly Witness[]): string | undefined {
   const silent = witnesses.filter(({ inventory }) => inventory === undefined);
   return silent.length === 0 ? undefined : silent.map(({ name }) => name).join(', ');
 }
 
-/** Whether it was removed, is wanted again with the claims of that time, and is not open yet. */
+/** Whether the group was removed, is wanted again with its kept claims, and is not open yet. */
 export function isReturning({ claims, file, isWanted, set }: ObservedGroup): boolean {
   const isOpened = file === undefined ? set !== undefined : writeAccessOf(file) === 'Open';
   return isWanted && !isOpened && claims.some(({ drainedAt }) => drainedAt !== undefined);

@@ -55,7 +55,7 @@ function needsBucket({ tiering }: GroupStatus): boolean {
   return hasTieredObjects(tiering) && !hasNeverWorked && tiering?.folder !== undefined;
 }
 
-/** Without `CLUSTER/tier/ID/GROUP/`. */
+/** Returns `folder` without its ending `CLUSTER/tier/ID/GROUP/`. */
 function startOf(folder: string): string {
   return folder.replace(/(?:[^/]+\/){4}$/, '');
 }

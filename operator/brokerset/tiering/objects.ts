@@ -1,9 +1,9 @@
-/** What happens to the objects of a group that goes. Pure. */
+/** Decides what happens to the tiered objects of a group that is removed. Pure. */
 import type { BrokerSetSpec, GroupStatus, GroupTiering } from '../../../manifest/mod.ts';
 import type { Report } from '../../workload/events.ts';
 
 interface Removal {
-  /** Whether the whole set goes. */
+  /** Whether the whole set is being deleted. */
   readonly isDeleting: boolean;
   readonly skipsDrain: boolean;
 }
@@ -13,7 +13,7 @@ export function hasTieredObjects(tiering: GroupTiering | undefined): boolean {
   return tiering !== undefined && (tiering.state === 'On' || tiering.files > 0);
 }
 
-/** Undefined if the brokers are to delete them. */
+/** Returns undefined if the brokers should delete the objects. */
 export function whyObjectsStay(
   { backup, site, storage, tiering }: BrokerSetSpec,
   { isDeleting, skipsDrain }: Removal,
@@ -25,7 +25,7 @@ export function whyObjectsStay(
   return backup && 'its backups need them';
 }
 
-/** `why` is undefined if the brokers should have deleted them. */
+/** `why` is undefined if the brokers should have deleted the objects. */
 export function keptObjectsEvents(
   groups: readonly GroupStatus[],
   why = 'its brokers could not delete them',

@@ -40,7 +40,7 @@ function findId({ claims, file, peerSettings, settings, site }: ObservedGroup) {
   return [...ids, ...claims.map(({ tierId }) => tierId)].find(Boolean);
 }
 
-/** It begins like the id of the backups. The time tells a group from a removed one of its name. */
+/** Begins like the id of the backups. The time distinguishes a group from a removed one of its name. */
 function newId({ nowMs, uid }: Observed): string {
   return `${uid.slice(0, 8)}-${Math.floor(nowMs / 1000).toString(36)}`;
 }

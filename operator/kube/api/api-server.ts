@@ -17,9 +17,9 @@ export interface Call {
   readonly path: string;
   readonly body?: object | undefined;
   readonly contentType?: string;
-  /** Idempotent: repeating it changes nothing. */
+  /** Whether the call is idempotent: repeating it changes nothing. */
   readonly isRepeatable: boolean;
-  /** Sent before all others, for the lease. */
+  /** An urgent call is sent before all other calls. Used for the lease. */
   readonly isUrgent?: boolean;
   /** Time-out of each try. */
   readonly timeoutMs?: number;

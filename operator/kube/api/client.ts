@@ -49,7 +49,7 @@ export interface PatchOptions {
 }
 
 export interface RemoveOptions {
-  /** UID of the object to delete; another one of the same name stays. */
+  /** The UID of the object to delete; another object of the same name stays. */
   readonly uid: string;
   readonly propagation?: 'Background' | 'Foreground' | 'Orphan';
   /** Overrides the termination grace period; 0 does not wait for the node's confirmation. */
@@ -80,7 +80,7 @@ export interface KubeClient {
     patch: object,
     options?: PatchOptions,
   ): Promise<T>;
-  /** Also succeeds when the object is gone or another one has its name. */
+  /** Also succeeds if the object is gone, or another object has its name. */
   remove(resource: Resource, key: Key, options: RemoveOptions): Promise<void>;
   /** Whether the API server has the resource, for kinds of add-ons. */
   serves(resource: Resource): Promise<boolean>;

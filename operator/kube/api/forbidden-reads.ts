@@ -1,7 +1,7 @@
 /**
- * Caches refused reads for five minutes. Permissions change rarely, and an operator that may not
- * read nodes would otherwise request them with each reconcile. Only for cluster-wide resources,
- * since Roles differ between namespaces. Bounded by the number of resources.
+ * Caches refused reads for five minutes. Permissions change rarely, and an operator that may not read
+ * nodes would otherwise request them with each reconcile. Only for cluster-wide resources, since Roles
+ * differ between namespaces. The cache has at most one entry for each resource.
  */
 import type { Clock } from '../../../runtime/mod.ts';
 import { KubeError } from '../errors.ts';

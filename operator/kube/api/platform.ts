@@ -1,6 +1,6 @@
 /**
- * What kind of Kubernetes this is, and who signs its tokens. The first answer about the kind holds for
- * the life of the process, because another one would replace all pods. No Role is needed to ask.
+ * Finds out what kind of Kubernetes this is, and who signs its tokens; this needs no Role. The first
+ * answer about the kind is kept for good, because a different answer would replace all pods.
  */
 import { KubeError } from '../errors.ts';
 import type { ApiServer } from './api-server.ts';
@@ -9,9 +9,9 @@ import type { ApiServer } from './api-server.ts';
 const OPENSHIFT_GROUP = '/apis/security.openshift.io';
 
 export interface Platform {
-  /** Whether it chooses the user and the `fsGroup` of pods. Throws while that is not known. */
+  /** Whether the platform chooses the user and `fsGroup` of pods. Throws while that is unknown. */
   assignsUsers(signal: AbortSignal): Promise<boolean>;
-  /** Of the tokens of service accounts, as it is now. Throws a `KubeError`. */
+  /** The current issuer of the tokens of service accounts. Throws a `KubeError`. */
   tokenIssuer(signal: AbortSignal): Promise<TokenIssuer>;
 }
 

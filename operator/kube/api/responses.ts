@@ -7,7 +7,7 @@ import { APPLY_CRDS, KubeError } from '../errors.ts';
 import { isKubeObject, type KubeObject } from '../objects/object.ts';
 import type { ApiRequest, ApiResponse } from './transport.ts';
 
-/** The fields that are read of a `Status` of meta/v1. */
+/** The fields of a meta/v1 `Status` that the operator reads. */
 interface Status {
   readonly kind?: unknown;
   readonly message?: unknown;
@@ -120,7 +120,7 @@ function statusOf(body: string): Status {
     const status: unknown = JSON.parse(body);
     return typeof status === 'object' && status !== null ? status : {};
   } catch {
-    // The page of a proxy: only its status code is useful.
+    // The body is the error page of a proxy, so only the status code is useful.
     return {};
   }
 }

@@ -22,7 +22,7 @@ export interface ApiRequest {
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
-  /** For the whole response; for a stream, until its start and then between two lines. */
+  /** The limit for the whole response; for a stream, for its start and then for each next line. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -35,7 +35,7 @@ export interface ApiResponse {
 
 export interface Transport {
   /**
-   * Resolves with any response. Without one, it rejects with a `KubeError` of status 0 or the
+   * Resolves with any response. Without a response, rejects with a `KubeError` of status 0 or with the
    * reason of the signal.
    */
   send(request: ApiRequest): Promise<ApiResponse>;

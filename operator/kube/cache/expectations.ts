@@ -18,7 +18,7 @@ import type { Store } from './store.ts';
 export interface Expectations {
   /** Whether the caches lack a write to this object. */
   isBehind(resource: Resource, key: Key): boolean;
-  /** Throws a `BehindError` if so, which repeats the reconcile in 100 ms. */
+  /** Throws a `BehindError` if `isBehind`. The reconcile is then repeated in 100 ms. */
   requireSeen(resource: Resource, key: Key): void;
 }
 

@@ -8,12 +8,12 @@ interface Shown {
   readonly conditions?: readonly Condition[];
 }
 
-/** `None`: it was not reconciled yet, or its kind has no phases. */
+/** `None` counts the objects that were not reconciled yet, or whose kind has no phases. */
 export function countPhases(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
   return counts(objects.map((object) => statusOf(object).phase ?? 'None'));
 }
 
-/** By the reason of `Stalled`, while that is true. */
+/** Counts the objects whose condition `Stalled` is true, by its reason. */
 export function countStalled(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
   return counts(
     objects.flatMap((object) => {

@@ -111,7 +111,7 @@ export class Reflector {
     }
   }
 
-  /** It counts as empty until a list succeeds. */
+  /** An optional resource that is unavailable counts as empty until a list succeeds. */
   #goWithoutIfOptional({ status }: KubeError): void {
     const isUnavailable = this.resource.isOptional === true && (status === 403 || status === 404);
     if (isUnavailable && this.#store.versionOf(this.scope) === undefined) {
@@ -285,7 +285,7 @@ function parseEvent(line: string): WatchEvent | undefined {
   }
 }
 
-/** Whether it has a resource version: a bookmark has nothing else. */
+/** Whether the object has a resource version, which is all that a bookmark has. */
 function hasVersion(
   value: unknown,
 ): value is { readonly metadata: { readonly resourceVersion: string } } {

@@ -92,7 +92,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     return this.#versions.get(scope);
   }
 
-  /** Replaces the objects of `scope` with `items`; others are deleted. */
+  /** Replaces the objects of `scope` with `items`; objects that are not in `items` are deleted. */
   replace(scope: Scope, items: readonly T[], version: string): void {
     const listed = new Map(items.map((item) => [keyText(keyOf(item)), item]));
     this.#versions.set(scope, version);

@@ -1,6 +1,6 @@
 /**
- * The HTTP agent with the connections to the API server. It is replaced when keys or certificates
- * change; the old one finishes its requests and closes.
+ * The HTTP agent that holds the connections to the API server. The agent is replaced when keys or
+ * certificates change; the old agent finishes its requests and closes.
  */
 import { Agent as HttpAgent } from 'node:http';
 import { Agent, type AgentOptions } from 'node:https';

@@ -11,7 +11,7 @@ import { serviceAccountIdentity } from './service-account.ts';
 
 const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** `file` empty: `KUBECONFIG`, `~/.kube/config`, or the pod's account. */
+/** If `file` is empty, tries `KUBECONFIG`, `~/.kube/config`, and the pod's service account. */
 export async function loadCredentials(file: string, sources: CredentialSources): Promise<Identity> {
   const account = await loadIdentity(file, sources);
   const { server } = account.credentials;
@@ -50,7 +50,7 @@ function kubeconfigFiles(
 ): readonly string[] {
   if (file !== '') return [file];
   const named = (environment['KUBECONFIG'] ?? '').split(delimiter).filter((one) => one !== '');
-  // Some of several files may be missing. If all are, the error names the first.
+  // Some of the files may be missing. If all are missing, the error names the first.
   if (named.length > 0) {
     const present = named.filter((one) => existsSync(one));
     return present.length > 0 ? present : named.slice(0, 1);

@@ -1,11 +1,11 @@
 /**
- * Elects the one of several operators that acts: the holder of the Lease.
+ * Elects which of several operators acts: the holder of the Lease.
  *
- * Two operators never act at once, as long as no clock runs 50 % faster than another. The leader
- * stops `RENEW_MS` after the start of its last successful renewal, by its own monotonic clock; it
- * checks that before every write, because a process may have been paused. Others take over no
- * sooner than `LEASE_MS` after they last saw the Lease change, by their own clocks. The times in
- * the Lease are only for people.
+ * Two operators never act at once, as long as no clock runs 50 % faster than another. The leader stops
+ * `RENEW_MS` after the start of its last successful renewal, by its own monotonic clock; it checks that
+ * before every write, because a process may have been paused. Other operators take over no sooner than
+ * `LEASE_MS` after they last saw the Lease change, by their own clocks. The times in the Lease are only
+ * for people.
  */
 import { type Clock, type Log, type Random, sleep, type Timer } from '../../../runtime/mod.ts';
 import type { ApiServer, Call } from '../api/api-server.ts';
@@ -92,7 +92,7 @@ export class LeaderElection implements Leadership {
     throw this.#lost.signal.reason;
   }
 
-  /** Resolves when this process leads; rejects when it is stopped before. */
+  /** Resolves when this process leads; rejects if the process is stopped before that. */
   lead(): Promise<void> {
     return new Promise((resolve, reject) => {
       const { signal } = this.#stopping;
@@ -116,7 +116,7 @@ export class LeaderElection implements Leadership {
       await this.#patch(this.#seen.lease, { holderIdentity: null, leaseDurationSeconds: 1 });
     } catch (error) {
       unlessBug(error);
-      // Others then have to wait until the Lease expires.
+      // Other operators then have to wait until the Lease expires.
       this.#parts.log.warn('Lease not released', { error });
     }
   }
@@ -261,7 +261,7 @@ export class LeaderElection implements Leadership {
     });
   }
 
-  /** Fails if the Lease has changed since. */
+  /** Fails if the Lease has changed since it was read. */
   #patch({ metadata }: Lease, spec: object): Promise<Lease> {
     const { uid, resourceVersion } = metadata;
     return this.#call({
@@ -275,9 +275,7 @@ export class LeaderElection implements Leadership {
     });
   }
 
-  /**
-   * Without retries: the caller repeats it anyway, and a late success would count as a timely one.
-   */
+  /** No retries: the caller repeats the call anyway, and a late success would count as a timely one. */
   async #call(call: Pick<Call, 'method' | 'path' | 'body' | 'contentType'>): Promise<Lease> {
     const block = await this.#server.call({
       ...call,

@@ -5,7 +5,7 @@
 
 const form = /^\d+$/;
 
-/** Whether `seen` includes the write with `version`; undefined when they cannot be compared. */
+/** Whether `seen` includes the write with `version`; undefined if the versions cannot be compared. */
 export function includesVersion(seen: string, version: string): boolean | undefined {
   if (seen === version) return true;
   if (!form.test(seen) || !form.test(version)) return undefined;

@@ -15,14 +15,14 @@ export interface Resource {
   readonly scope: 'Namespaced' | 'Cluster';
   /** Which objects are cached: all, those with our `managed-by` label, or none. */
   readonly watched: 'all' | 'managed' | 'no';
-  /** Only closed clusters need it, so the operator also starts without its CRD or its rights. */
+  /** Only closed clusters need this resource, so the operator starts without its CRD or rights. */
   readonly isOptional?: true;
   readonly verbs: readonly Verb[];
   /** Subresources that are written: each needs its own rule in a Role. */
   readonly subresources: readonly ('status' | 'finalizers')[];
 }
 
-/** The label of all objects that the operator creates; others are not watched. */
+/** The label of all objects that the operator creates; objects without it are not watched. */
 export const MANAGED_BY_LABEL = labels.managedBy.name;
 
 const watching: readonly Verb[] = ['get', 'list', 'watch'];

@@ -63,7 +63,7 @@ async function createChild(
   } catch (error) {
     if (!(error instanceof KubeError && error.status === 409)) throw error;
     const live = await client.find(resource, keyOf(child));
-    // It was deleted meanwhile, or the creation was refused for another reason.
+    // The object was deleted meanwhile, or the creation was refused for another reason.
     if (live === undefined) throw error;
     refuseUnseen(owner, live);
     return undefined;
@@ -73,8 +73,7 @@ async function createChild(
 function noted({ log }: Part, child: Desired, applied: KubeObject): true {
   const drift = findDrift(child, applied);
   if (drift !== undefined) {
-    // It would be applied with every reconcile: either the comparison or the rendered object is
-    // wrong.
+    // Every reconcile would apply the child again: the comparison or the rendered object is wrong.
     log.warn('The API server stores something else than was applied', {
       child: `${child.kind} ${child.metadata.name}`,
       path: drift,
@@ -142,7 +141,7 @@ async function findLive(
 
 /** Throws when the object of that name belongs to somebody else, or to a deleted owner. */
 function refuseForeign(owner: KubeObject, live: KubeObject, { watched }: Resource): void {
-  // Cached objects have our label. Without an owner, one was orphaned, and is adopted.
+  // Cached objects have our label. A cached object without an owner is an orphan, and is adopted.
   if (watched === 'no') return refuseUnseen(owner, live);
   const other = controllerOf(live);
   if (other === undefined || other.uid === owner.metadata.uid) return;

@@ -27,8 +27,8 @@ export function scopeMark(scope: Scope): Readonly<Record<string, string>> {
 }
 
 /**
- * Without a renewal for this time, an operator is gone. It renews its lease every two seconds, and a
- * replica of it takes over within 15.
+ * An operator counts as gone after this time without a renewal. An operator renews its lease every two
+ * seconds, and one of its replicas takes over within 15 seconds.
  */
 const GONE_MS = 30_000;
 const LEASE_CACHE_MS = 10_000;
@@ -55,7 +55,7 @@ export class Ownership {
     this.#self = keyText(lease);
   }
 
-  /** The object, which belongs to this operator now; undefined when it belongs to another one. */
+  /** Returns the object, now claimed by this operator; undefined if another operator has it. */
   async claim(
     resource: Resource,
     object: KubeObject,
@@ -84,7 +84,7 @@ export class Ownership {
     }
   }
 
-  /** For an object that is gone. */
+  /** Call this when an object is gone. */
   forget(resource: Resource, key: Key): void {
     this.#owners.delete(nameOf(resource, key));
   }

@@ -36,7 +36,7 @@ export interface Context {
   readonly version: string;
 }
 
-/** Another resource whose changes matter to a kind, although it does not own the objects. */
+/** A resource whose changes matter to a kind, although the kind does not own its objects. */
 export interface Follow {
   readonly resource: Resource;
   /** The objects of the kind to reconcile when `changed` changes or is deleted. */

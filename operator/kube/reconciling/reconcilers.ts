@@ -29,7 +29,7 @@ export interface ReconcilersOptions extends WatchOptions {
   readonly selector: LabelSelector;
   /** How many objects of one kind are reconciled at once. */
   readonly concurrency: number;
-  /** Without it, the process leads at once, for when there is certainly no other operator. */
+  /** Without a lease the process leads at once. Omit it only if no other operator can exist. */
   readonly lease?: LeaseOptions | undefined;
   /** Name of this process in events. */
   readonly identity: string;
@@ -145,7 +145,7 @@ export class Reconcilers {
     await Promise.all(this.#kinds.map((kind) => kind.run(this.#concurrency)));
   }
 
-  /** False when it was stopped, or lost the lease, before its workers started. */
+  /** Returns false if the process was stopped, or lost the lease, before its workers started. */
   async #mayWork(): Promise<boolean> {
     const { clock } = this.#parts;
     await this.#election?.lead().catch(() => undefined);

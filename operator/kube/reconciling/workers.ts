@@ -43,7 +43,7 @@ export interface Shared {
   readonly access: ClusterAccess;
   readonly meter: OperatorMeter;
   readonly version: string;
-  /** Other objects belong to another operator. */
+  /** Objects that do not match belong to another operator. */
   readonly selector: LabelSelector;
   /** Undefined where there is certainly no other operator. */
   readonly ownership: Ownership | undefined;
@@ -57,7 +57,7 @@ const DEADLINE_MS = 120_000;
 const PERIOD_MS = 60_000;
 const PERIOD_JITTER = 0.2;
 const BEHIND_MS = 100;
-/** When to check again an object of another operator, which may be gone by then. */
+/** The delay until an object of another operator is checked again; that operator may be gone by then. */
 const OTHER_OPERATOR_MS = 10_000;
 /** After this many failures in a row, the object gets an event. */
 const FAILURES_BEFORE_EVENT = 5;

@@ -11,7 +11,7 @@ export interface BackOff {
   readonly jitter: number;
 }
 
-/** `failures` from 1. */
+/** `failures` counts from 1. */
 export function backOffMs(
   random: Random,
   { baseMs, maxMs, jitter }: BackOff,

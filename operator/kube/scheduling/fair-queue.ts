@@ -75,7 +75,7 @@ class GroupQueue {
 
   take(): string | undefined {
     for (const [group, items] of this.#groups) {
-      // Its next turn comes after those of all others.
+      // The group's next turn comes after the turns of all other groups.
       this.#groups.delete(group);
       for (const item of items) {
         items.delete(item);

@@ -40,7 +40,7 @@ export class Workqueue {
   #onIdle: (() => void)[] = [];
   #isShut = false;
 
-  /** `groupOf`: the group of an item for fair turns, its cluster. */
+  /** `groupOf` returns the group of an item for fair turns, which is the item's cluster. */
   constructor(
     { clock, random }: { readonly clock: Clock; readonly random: Random },
     groupOf: (item: string) => string = () => '',
@@ -78,14 +78,14 @@ export class Workqueue {
     this.#takers.shift()?.();
   }
 
-  /** The earlier of two times counts. */
+  /** If the item is already due later, the earlier of the two times counts. */
   addAfter(item: string, delayMs: number): void {
     if (this.#isShut) return;
     if (delayMs <= 0) this.add(item, priorities.periodic);
     else this.#delayed.add(item, delayMs);
   }
 
-  /** After a failure: with a growing delay, until `forget`. */
+  /** Adds an item after a failure. The delay grows with each call, until `forget`. */
   addRateLimited(item: string): void {
     if (this.#isShut) return;
     const failures = this.failuresOf(item) + 1;
@@ -133,7 +133,7 @@ export class Workqueue {
     if (this.#working.size === 0) this.#notifyIdle();
   }
 
-  /** Gives out no further items; resolves when those in progress are done. */
+  /** Gives out no further items; resolves when the items in progress are done. */
   shutDown(): Promise<void> {
     this.#isShut = true;
     this.#lines.clear();
@@ -154,7 +154,7 @@ export class Workqueue {
     this.#hooks.onTaken?.(nowMs - (this.#addedMs.get(item) ?? nowMs));
     this.#addedMs.delete(item);
     this.#working.set(item, nowMs);
-    // This reconcile replaces a later one that was planned; it decides when the next is due.
+    // This reconcile replaces any delayed one, and decides itself when the next is due.
     this.#delayed.remove(item);
     return item;
   }

@@ -37,7 +37,7 @@ export interface PodToDelete {
    * The readiness that the plan observed: a pod that has become ready since is no longer broken.
    */
   readonly isReady: boolean;
-  /** Deleted first: Kubernetes keeps it until the pod is gone, and makes the next pod a new one. */
+  /** Deleted before the pod. Kubernetes keeps the claim until the pod is gone, then makes a new one. */
   readonly claim?: DeletePod['claim'] | undefined;
 }
 

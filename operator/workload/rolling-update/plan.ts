@@ -90,7 +90,7 @@ export interface RollPlan {
   readonly next?: string | undefined;
   /** What the next pod waits for. */
   readonly gates: readonly HeldGate[];
-  /** Gates that hold and that a person has skipped. */
+  /** The gates that would block the step, but that a person has skipped. */
   readonly skipped: readonly Gate[];
   /** Units whose pods have to be replaced. */
   readonly outdated: readonly string[];
@@ -139,9 +139,7 @@ function isOutdated(unit: RollUnit): unit is PresentUnit {
   return pod.revision !== updateRevision || restart !== undefined;
 }
 
-/**
- * Broken pods come first, because they do not serve. One that has to wait does not delay others.
- */
+/** Broken pods come first, because they do not serve. A pod that has to wait delays no other pod. */
 function findNext(outdated: readonly PresentUnit[], nowMs: number): PresentUnit | undefined {
   const broken = outdated.filter(({ pod }) => !pod.isReady);
   const free = broken.find((unit) => heldByItself(unit, nowMs).length === 0);
@@ -163,7 +161,7 @@ function groupOf({ membership, name }: RollUnit): string {
 const BACK_OFF_MS = 10_000;
 const BACK_OFF_MS_MAX = 300_000;
 
-/** Changing a spec and reverting it never has to wait; only repeated replacements do. */
+/** Only repeated replacements wait. Changing a spec and then reverting it never does. */
 function backOffGates({ name, replaced }: RollUnit, nowMs: number): HeldGate[] {
   if (replaced === undefined || replaced.attempts < 2) return [];
   const { attempts, lastMs } = replaced;
@@ -231,7 +229,7 @@ function heldFor(
   ];
 }
 
-/** The other members of its group must be able to take over its work. */
+/** The other members of the unit's group must be able to take over the unit's work. */
 function heldByMembers(
   next: RollUnit,
   units: readonly RollUnit[],

@@ -47,9 +47,7 @@ export interface ObservedServers<Manifest, Unit extends ObservedUnit = ObservedU
   readonly file: Properties | undefined;
   /** Wanted servers, and others whose pods still exist; named as their pods. */
   readonly servers: readonly Unit[];
-  /**
-   * Of servers whose pods have not settled; from events, since the status does not count evictions.
-   */
+  /** The evictions of pods that have not settled; read from events, since the status lacks them. */
   readonly evictions: readonly Evictions[];
   readonly isExpandable: boolean | undefined;
   readonly was: ServersStatus | undefined;
@@ -129,7 +127,7 @@ function serverNames(
 
 /** Within this time, the other processes have found a new server and sent it all their state. */
 export const SETTLE_MS = 10_000;
-/** In a younger StatefulSet pods are starting for the first time. */
+/** While a StatefulSet is younger than this, its pods are starting for the first time. */
 const FIRST_START_MS = 60_000;
 
 async function evictionsOf(

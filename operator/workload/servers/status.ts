@@ -47,7 +47,7 @@ interface StatusRules {
   readonly joining?: string | undefined;
 }
 
-/** All fields but those that only one kind has. */
+/** All status fields except the ones that only one kind has. */
 export function serversStatus(
   { observed, ...findings }: ServersFacts<ObservedServers<Manifest>>,
   rules: StatusRules,

@@ -12,15 +12,13 @@ import { formatRoleFile, hashText, type KeyTable, type Properties } from '../../
 import type { Settings } from '../../admin/mod.ts';
 import type { PodFacts } from '../pod-facts.ts';
 
-/** Sends a process the settings in which it differs. `kind` appears in events, so it must stay. */
+/** Sends a process the settings in which it differs. `kind` appears in events, so do not rename it. */
 export interface SendSettings {
   readonly kind: 'SendSettings';
   readonly unit: string;
   readonly address: string;
   readonly changes: Settings;
-  /**
-   * Whether the process had all settings before, which means that they were changed from outside.
-   */
+  /** Whether the process had all settings before, so that somebody else must have changed them. */
   readonly isRepair: boolean;
 }
 

@@ -11,7 +11,7 @@ export interface GuardClaim {
 
 interface Claims {
   readonly claims: readonly ClaimFacts[];
-  /** The expected value of the owner annotation on them. */
+  /** The expected value of the owner annotation on the claims. */
   readonly dataOwner: string;
 }
 

@@ -7,7 +7,7 @@
 import type { StorageSpec } from '../../../manifest/mod.ts';
 import type { ObservedUnit } from '../unit.ts';
 
-/** Data of a unit that the others of its group lack although they are in sync. */
+/** Data of a unit that the other units of its group lack, although they are in sync. */
 export interface KeptData {
   /** False if the unit may have such data, and does not answer. */
   readonly isKnown: boolean;
@@ -39,8 +39,8 @@ export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string
 }
 
 /**
- * The same for kept data that would go with its pod. A pod that does not answer may stop: nobody can
- * read its data, and only a new pod may repair it.
+ * Like `lastCopies`, for kept data that would be deleted with its pod. A pod that does not answer may
+ * stop: nobody can read its data, and only a new pod may repair it.
  */
 export function keptWithPods({ units, storage, keptData }: Keeping): ReadonlyMap<string, string> {
   return new Map(

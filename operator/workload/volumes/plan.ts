@@ -32,7 +32,7 @@ export interface ChangeClaim {
   readonly kind: 'ChangeClaim';
   readonly claim: string;
   readonly uid: string;
-  /** A merge patch of its spec. */
+  /** A merge patch for the spec of the claim. */
   readonly spec: Readonly<Record<string, unknown>>;
   readonly message: string;
 }
@@ -207,7 +207,7 @@ function problemsOf(claim: ClaimFacts, { dataOwner }: VolumeOwner): VolumeProble
   return [{ reason: 'Expanding', message: `claim ${name} grows from ${sizes}` }];
 }
 
-/** A claim without a class got none when it was created, because there was no default. */
+/** A claim has no class if there was no default class when it was created. */
 function pendingProblem({ name, storageClass, isClassMissing }: ClaimFacts): VolumeProblem {
   if (isClassMissing === true) {
     const message = `claim ${name} waits for the storage class ${storageClass}, which does not exist`;

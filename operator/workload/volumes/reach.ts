@@ -34,13 +34,13 @@ export async function findVolumeLoss(
     throw error;
   });
   if (isReachable !== undefined) return isReachable ? undefined : 'Certain';
-  // A node that is cordoned or not ready may be the one with the volume.
+  // A cordoned or unready node may be the node that has the volume.
   const { message } = pod.trouble;
   const isOnlyVolume = !/unschedulable|node\.kubernetes\.io\//.test(message);
   return isOnlyVolume && /volume.{0,3} node affinity/i.test(message) ? 'Likely' : undefined;
 }
 
-/** Undefined if its node affinity is not a list of labels. */
+/** Returns undefined if the volume's node affinity is not a list of labels. */
 async function findReachable(
   client: Context['client'],
   name: string,

@@ -1,10 +1,10 @@
 /**
- * Gives a pod a new, empty volume: because no node can reach the old one, or because that has another
- * storage class. The pod then copies the data of the others. A rolling update carries it out. Pure.
+ * Gives a pod a new, empty volume if no node can reach the old volume, or if the old volume has another
+ * storage class. The pod then copies the data from other pods. A rolling update does the work. Pure.
  *
  * Invariant: a claim that has a volume is deleted only while another pod serves that has all of its
  * data. No annotation skips this. A claim that never got a volume has no data. A claim with `KeptData`
- * does not move. A lost one is replaced all the same, because nobody can read it.
+ * does not move; but if its volume is lost, it is replaced, because nobody can read it.
  */
 import { parseDurationMs, type RecoverySpec, type StorageSpec } from '../../../manifest/mod.ts';
 import { type Stall, timeText } from '../../kube/mod.ts';
@@ -151,7 +151,7 @@ function findKept(unit: ObservedUnit, claim: ClaimFacts, { keptData }: Replaceme
  */
 function mayMove(unit: ObservedUnit, claim: ClaimFacts, { units }: ReplacementFacts): boolean {
   if (claim.volume === undefined) return true;
-  // The copies of pods that are being removed do not stay.
+  // Pods that are being removed do not count as lasting copies.
   const isShrinking = units.some((one) => one.setName === unit.setName && !one.isWanted);
   const isKnown = isServing(unit) && unit.membership?.isInSync === true && !isShrinking;
   return (claim.isDeleting || isKnown) && hasCopy(unit, units);

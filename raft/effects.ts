@@ -1,4 +1,4 @@
-/** What the driver gives to the state machine in `raft.ts` at its start, and what it gets back. */
+/** What the driver gives to the state machine in `raft.ts` at the start, and what the driver gets back. */
 import type { Entry, Message, Snapshot, Vote } from './message.ts';
 
 /** What a node had on disk when it started. */
@@ -15,7 +15,7 @@ export interface Effects {
   readonly vote: Vote | undefined;
   /** Replaces all that is stored. */
   readonly snapshot: Snapshot | undefined;
-  /** The first of them replaces whatever is stored from its index on. */
+  /** The first entry replaces all stored entries from its index on. */
   readonly entries: readonly Entry[];
   /** May be sent only when the vote, the snapshot and the entries are durable. */
   readonly messages: readonly Message[];

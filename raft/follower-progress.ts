@@ -20,9 +20,9 @@ export class FollowerProgress {
   next: number;
   /** The newest commit index that was sent to the follower. */
   sentCommit = 0;
-  /** The newest round it answered. */
+  /** The newest round that the follower has answered. */
   round = 0;
-  /** Rejections in a row of entries that it had accepted. */
+  /** How often in a row the follower has rejected entries that it had accepted before. */
   #doubts = 0;
   /** Whether the follower has lost data that the group may rely on. */
   isBehind = false;
@@ -77,7 +77,7 @@ export class FollowerProgress {
    */
   onRejected(previousIndex: number, candidate: number): void {
     if (previousIndex <= this.match) {
-      // So many are not late answers: the follower runs on an old copy of its disk.
+      // Late answers cannot explain so many rejections: the follower runs on an old copy of its disk.
       if (++this.#doubts === DOUBTS_MAX) this.onDataLost(Math.min(previousIndex, candidate));
       return;
     }

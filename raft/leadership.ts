@@ -26,7 +26,7 @@ export class Leadership {
   readonly #followers = new Map<string, FollowerProgress>();
   /** The first entry of this term. Once it is committed, the leader knows the commit index. */
   readonly #firstIndex: number;
-  /** Answers to appends of a round prove that this node led when the round began. */
+  /** An answer to an append proves that this node was the leader when the append's round began. */
   #round = 0;
   #sentRound = 0;
   #reads: { readonly ticket: number; readonly round: number }[] = [];
@@ -59,7 +59,7 @@ export class Leadership {
     }
   }
 
-  /** Each tick brings a heartbeat. */
+  /** Each tick makes a heartbeat due. */
   tick(): void {
     if (this.transfer && --this.transfer.ticksLeft === 0) this.transfer = undefined;
     for (const follower of this.#followers.values()) {
@@ -91,7 +91,7 @@ export class Leadership {
     }
   }
 
-  /** The last entry that is committed, given that all up to `commit` are. `saved` is on this disk. */
+  /** Returns the new commit index. `commit` is the present one; `saved` is the last index on this disk. */
   committed(commit: number, saved: number): number {
     const reached = reachedByMajority(this.#log.members, (id) =>
       id === this.#options.id ? saved : this.#quorumValue(id, 'match'),

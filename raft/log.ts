@@ -39,7 +39,7 @@ export class RaftLog {
     return this.#memberships.at(-1)?.index ?? 0;
   }
 
-  /** Undefined for what is no longer or not yet in the log. */
+  /** Returns undefined if the entry is no longer or not yet in the log. */
   termAt(index: number): number | undefined {
     if (index === this.#snapshot.index) return this.#snapshot.term;
     return this.#entries[index - this.#snapshot.index - 1]?.term;
@@ -84,7 +84,7 @@ export class RaftLog {
     return this.#entries.slice(from, end);
   }
 
-  /** Drops the entries that `snapshot`, taken by this node, contains. */
+  /** Drops the entries that are contained in `snapshot`, which this node has taken. */
   compact(snapshot: Snapshot): void {
     assert(this.termAt(snapshot.index) === snapshot.term, 'a snapshot of this log');
     const newer = this.#entries.slice(snapshot.index - this.#snapshot.index);

@@ -20,7 +20,7 @@ function isOfNewGroup(message: Message): boolean {
   return message.kind === 'append' && message.previousIndex === 0 && message.commit === 0;
 }
 
-/** The vote of a node that learns of a newer term. `isNew`: a member without any data. */
+/** The vote of a node that learns of a newer term. `isNew` means that the node has no data. */
 export function voteIn(message: Message, { isBehind }: Vote, isNew: boolean): Vote {
   const vote = { term: message.term, votedFor: undefined };
   return isBehind === true || (isNew && !isOfNewGroup(message))
@@ -28,7 +28,7 @@ export function voteIn(message: Message, { isBehind }: Vote, isNew: boolean): Vo
     : vote;
 }
 
-/** Whether the leader has a later term where this node's log is committed: it leads another group. */
+/** Whether the leader has a later term at an index that is committed here, and so leads another group. */
 export function isOfOtherGroup(
   message: AppendEntries | InstallSnapshot,
   commit: Pick<Entry, 'index' | 'term'>,

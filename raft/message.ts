@@ -79,14 +79,14 @@ export interface AppendEntries extends Envelope {
   readonly commit: number;
   /** The last entry that the leader has. */
   readonly lastIndex: number;
-  /** Echoed in the answer, which then proves that the sender was still the leader in this round. */
+  /** The answer repeats the round, which proves that the sender was still the leader in that round. */
   readonly round: number;
 }
 
 export interface AppendAnswer extends Envelope {
   readonly kind: 'append-answer';
   readonly isAccepted: boolean;
-  /** Its sender lacks data, so it does not count for a quorum. */
+  /** The sender lacks data, so it does not count for a quorum. */
   readonly isBehind: boolean;
   /** If accepted, the last stored index. If rejected, the `previousIndex` that did not match. */
   readonly index: number;
@@ -115,7 +115,7 @@ export type Message =
   | InstallSnapshot
   | TimeoutNow;
 
-/** The leader of a `StreamRaft` is alive. */
+/** Shows that the leader of a `StreamRaft` is alive. */
 export interface Heartbeat extends Envelope {
   readonly kind: 'heartbeat';
   /** Grows with each heartbeat, and is echoed in the answer. */
@@ -127,11 +127,11 @@ export interface Heartbeat extends Envelope {
 export interface HeartbeatAnswer extends Envelope {
   readonly kind: 'heartbeat-answer';
   readonly round: number;
-  /** Its sender has lost its votes, so it does not count for a quorum. */
+  /** The sender has lost its votes, so it does not count for a quorum. */
   readonly isBehind: boolean;
-  /** Its sender could serve as the leader. */
+  /** The sender could serve as the leader. */
   readonly isFit: boolean;
-  /** Clients can find its sender. */
+  /** Clients can find the sender. */
   readonly isListed: boolean;
 }
 

@@ -21,7 +21,7 @@ export interface StateMachine {
 
 export interface RaftNodeOptions {
   readonly id: string;
-  /** The file it keeps its state in; its folder must exist. */
+  /** The file with the node's state. Its folder must exist. */
   readonly path: string;
   /** The initial members of the group. Ignored once the file exists. */
   readonly members: readonly Member[];
@@ -61,7 +61,7 @@ export class RaftNode {
   readonly #runtime: Runtime;
   readonly #options: RaftNodeOptions;
   readonly #stateMachine: StateMachine;
-  /** What the state machine saves before its first entry. */
+  /** The saved form of the state machine before its first entry. */
   readonly #emptyState: Buffer;
   #raft: Raft;
   readonly #storage: RaftStorage;
@@ -103,12 +103,12 @@ export class RaftNode {
     return this.#raft.isLeader;
   }
 
-  /** Whether it has lost its data, and has not caught up yet. */
+  /** Whether this node has lost its data, and has not caught up yet. */
   get isBehind(): boolean {
     return this.#raft.vote.isBehind === true;
   }
 
-  /** Whether it leads, or follows a leader and has caught up. */
+  /** Whether this node leads, or follows a leader and has caught up. */
   get isInQuorum(): boolean {
     return this.leader !== undefined && !this.isBehind;
   }
@@ -212,7 +212,7 @@ export class RaftNode {
 
   #wait(table: Map<number, Waiter>, key: number): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers();
-    // An earlier caller may wait for an entry that this one has replaced.
+    // An earlier caller may still wait for an entry that the new entry has replaced.
     table.get(key)?.reject(new RaftRefusal('NotLeader'));
     table.set(key, { term: this.#raft.term, resolve, reject });
     this.#schedule();

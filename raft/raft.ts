@@ -27,7 +27,7 @@ import type {
 import { covers, Voter, type VoterOptions } from './voter.ts';
 
 export interface RaftOptions extends Omit<LeadershipOptions, 'term'>, VoterOptions {
-  /** The term with which a new group begins now; 1 by default. */
+  /** Returns the first term of a group that starts now. The default is 1. */
   readonly firstTerm?: () => number;
 }
 
@@ -42,7 +42,7 @@ export class Raft {
   readonly #voter: Voter;
   #leadership: Leadership | undefined;
   #commit: number;
-  /** The last term whose leader has shown entries that fit the committed ones. */
+  /** The last term whose leader has sent entries that agree with the committed entries. */
   #comparedTerm = 0;
   #isOfFormerGroup = false;
 
@@ -102,7 +102,7 @@ export class Raft {
     return this.#log.members;
   }
 
-  /** Up to here entries were handed out to be applied. */
+  /** The last index that was handed out to be applied. */
   get appliedIndex(): number {
     return this.#takenCommit;
   }
@@ -111,12 +111,12 @@ export class Raft {
     return this.#log.snapshot.index;
   }
 
-  /** What is stored beside the snapshot: entries that were not handed out yet are left out. */
+  /** The entries to store after the snapshot, without those that were not handed out yet. */
   get entriesAfterSnapshot(): readonly Entry[] {
     return this.#log.slice(this.snapshotIndex + 1, this.#takenEntries);
   }
 
-  /** Why the driver must replace this node by one without data; see `lost-data.ts`. */
+  /** Why the driver must replace this node by a node without data; see `lost-data.ts`. */
   get reasonToDiscard(): string | undefined {
     if (this.#isOfFormerGroup) return 'the others have lost their data and started a new group';
     const isStuck = this.#catchingUp.idleTicks > BEHIND_TIMEOUTS_MAX * this.#options.electionTicks;
@@ -140,7 +140,7 @@ export class Raft {
     } else if (this.#voter.hasTimedOut) this.campaign('pre-vote');
   }
 
-  /** Does not wait for the election timeout. */
+  /** Starts an election without waiting for the election timeout. */
   campaign(kind: 'pre-vote' | 'transfer'): void {
     if (this.#leadership === undefined && this.#mayCampaign()) this.#voter.campaign(kind);
   }
@@ -203,7 +203,7 @@ export class Raft {
     if (this.#log.termAt(index) === term) this.#saved = Math.max(this.#saved, index);
   }
 
-  /** Undefined when there is nothing to do. */
+  /** Returns undefined if there is nothing to do. */
   takeEffects(): Effects | undefined {
     const reads = this.#advanceLeadership();
     const own = this.#leadership?.messages(this.#commit) ?? [];
@@ -274,7 +274,7 @@ export class Raft {
     return true;
   }
 
-  /** A member that has never stored anything. */
+  /** Whether this member has never stored anything. */
   get #isNew(): boolean {
     const isEmpty = this.term === 0 && this.#log.lastIndex === 0;
     return isEmpty && isVoter(this.#log.members, this.#options.id);
@@ -286,7 +286,7 @@ export class Raft {
     return covers(request, this.#log);
   }
 
-  /** An old leader or candidate learns that its term has passed. */
+  /** Tells an old leader or candidate that its term has passed. */
   #answerOlderTerm(message: Message): void {
     if (message.kind === 'append' || message.kind === 'install') {
       this.#answerAppend(message, { isAccepted: false, index: 0 });
@@ -297,7 +297,7 @@ export class Raft {
 
   #lead(): void {
     this.#leadership = new Leadership(this.#log, { ...this.#options, term: this.term });
-    // A node from a former group has other initial members, so the first entry names these.
+    // A node from a former group has other initial members, so the first entry names the members.
     if (this.#log.lastIndex === 0) this.#appendOwn('members', encodeMembers(this.members));
     else this.#appendOwn('empty', NO_DATA);
   }

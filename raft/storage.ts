@@ -12,7 +12,7 @@
  * before it is durable. So a bad record that is followed by a later batch means corruption, and the
  * node refuses to start: without that vote or entry it could break promises it has made.
  *
- * Zeros follow the records. They hold the space in which the node goes on when its disk is full.
+ * Zeros follow the records. They reserve space, so that the node can continue on a full disk.
  */
 import { crc32, readLong, writeLong } from '../protocol/mod.ts';
 import { type Disk, DiskError, type OpenFile, readBytes, replaceFile } from '../runtime/mod.ts';
@@ -82,7 +82,7 @@ export class RaftStorage {
     return this.#end;
   }
 
-  /** Resolves when all of it is durable. Rejects with a `DiskError`; it may then be tried again. */
+  /** Resolves when all is durable. After a rejection with a `DiskError`, the call may be repeated. */
   save({ vote, entries }: ToSave): Promise<void> {
     const rows = [...(vote === undefined ? [] : [rowOfVote(vote)]), ...entries.map(rowOfEntry)];
     const batch = rows.flatMap((row) => encode(row, this.#end));
@@ -101,7 +101,7 @@ export class RaftStorage {
     });
   }
 
-  /** Replaces the file. Durable when it returns; throws a `DiskError`, and the old file remains. */
+  /** Replaces the file, durably. If this throws a `DiskError`, the old file remains. */
   rewrite(vote: Vote, snapshot: Snapshot, entries: readonly Entry[]): void {
     const content = encodeFile(vote, snapshot, entries);
     replaceFile(this.#disk, this.#path, content);

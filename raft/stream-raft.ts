@@ -4,12 +4,12 @@
  * to the followers, uses byte offsets as indexes, and must keep these rules:
  *
  * - A follower takes bytes only from `leaderToFollow` in `term`, after it has cut what that leader
- *   lacks. When either changes, it stops before any further message is sent.
+ *   lacks. When either changes, the follower stops before any further message is sent.
  * - A leader appends an entry at the start of its term, and commits nothing before a majority has it.
  *
  * Followers acknowledge what they have written, without a sync. So a node may have lost entries in a
  * power cut, or its whole disk. Its vote then does not show that the candidate has all committed
- * entries, and counts only if every member votes for that candidate, which so has the best log.
+ * entries, and counts only if every member votes for the candidate, which then has the best log.
  *
  * A node without its disk has also lost its votes, one of which may have elected a newer leader. It
  * `isBehind`, and follows only a leader that it has elected, or that a majority of the others has
@@ -30,33 +30,33 @@ import { covers, Voter, type VoterOptions } from './voter.ts';
 
 /** Election timeouts that empty nodes wait for absent members, which may have data. */
 const NEW_GROUP_TIMEOUTS = 10;
-/** Election timeouts without a leader before a node campaigns that is not fit. */
+/** A node that is not fit campaigns only after this many election timeouts without a leader. */
 const UNFIT_TIMEOUTS = 4;
 /**
  * Election timeouts for which a new leader waits for silent followers. They sync files at the start
  * of each term, so on slow disks every further term would end in the same way.
  */
 const NEW_TERM_TIMEOUTS = 5;
-/** After its own save, a node waits for those of the others: a vote, and the term in two logs. */
+/** After its own save, a node waits for the saves of other nodes: a vote, and the term in two logs. */
 const SAVES_AWAITED = 3;
-/** One very slow save must not keep a node from campaigns for longer than these election timeouts. */
+/** One very slow save must not delay a node's campaign by more than this many election timeouts. */
 const SAVES_TIMEOUTS_MAX = 10;
 
 export interface StreamedLog {
   /** `lastIndex` is the end of the log. */
   readonly position: () => LogPosition;
-  /** Whether it may lack entries that this node has acknowledged. */
+  /** Whether the log may lack entries that this node has acknowledged. */
   readonly mayLackEntries: () => boolean;
   /** False if another node would serve better, as when the disk is full. */
   readonly isFit: () => boolean;
-  /** Whether clients can find this node. Elections ignore it, because it may be false for all. */
+  /** Whether clients can find this node. Elections ignore this, because it may be false for all nodes. */
   readonly isListed: () => boolean;
 }
 
 export interface StreamRaftOptions extends VoterOptions {
   readonly members: readonly Member[];
   readonly heartbeatTicks: number;
-  /** The term with which a new group begins now. It must be above the terms of a former group. */
+  /** Returns the first term of a group that starts now. It must be above the terms of a former group. */
   readonly firstTerm: () => number;
 }
 
@@ -74,9 +74,9 @@ export class StreamRaft {
   readonly #messages: StreamMessage[] = [];
   #saved: Vote;
   #isBehind: boolean;
-  /** The first heartbeat that this node got from the present leader while it was behind. */
+  /** The round of the first heartbeat that this node got from the present leader while it was behind. */
   #firstRound: number | undefined;
-  /** Only while this node leads. */
+  /** Defined only while this node leads. */
   #followers: Map<string, Follower> | undefined;
   #round = 0;
   /** This node does not campaign by itself before these ticks have passed. */
@@ -85,7 +85,7 @@ export class StreamRaft {
   #leaderlessTicks = 0;
   #hasSeenData = false;
 
-  /** `vote.isBehind`: the node has found no saved vote. */
+  /** `vote.isBehind` means that the node has found no saved vote. */
   constructor(options: StreamRaftOptions, log: StreamedLog, vote: Vote) {
     this.#options = options;
     this.#log = log;
@@ -182,7 +182,7 @@ export class StreamRaft {
     else if (!this.isLeader) voter.campaign('transfer');
   }
 
-  /** The connection from this node has closed. If it leads, it may be dead. */
+  /** The connection from the node `id` has closed. If that node is the leader, it may be dead. */
   suspect(id: string): void {
     if (id !== this.leaderToFollow) return;
     // All followers notice it at once. They campaign in turn, so that they do not split the vote.
@@ -213,7 +213,7 @@ export class StreamRaft {
     return isSaved ? undefined : { term, votedFor, ...(this.#isBehind && { isBehind: true }) };
   }
 
-  /** `tookTicks` is the time of the save. The disks of the others may be as slow. */
+  /** `tookTicks` is the duration of the save. The disks of the other nodes may be just as slow. */
   onSaved(vote: Vote, tookTicks = 0): void {
     const ticksMax = SAVES_TIMEOUTS_MAX * this.#options.electionTicks;
     this.#saved = vote;
@@ -280,7 +280,7 @@ export class StreamRaft {
     }
   }
 
-  /** The answer tells the leader of an older term that it has passed. */
+  /** The answer tells the leader of an older term that its term has passed. */
   #onHeartbeat({ from, term, round, confirmedRound }: Heartbeat): void {
     const voter = this.#voter;
     if (term === this.term) {

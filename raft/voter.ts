@@ -29,7 +29,7 @@ export interface VoterRules {
   readonly mayVoteFor: (request: VoteRequest) => boolean;
   readonly isWon: (election: Election) => boolean;
   readonly onElected: () => void;
-  /** This node is not the leader, and may have been. */
+  /** Called when this node becomes a follower. It may have been the leader before. */
   readonly onFollower: () => void;
   /** The message may be sent when the vote is durable. */
   readonly send: (message: VoteRequest | VoteAnswer) => void;
@@ -57,7 +57,7 @@ export class Voter {
     return this.elapsedTicks >= this.#timeoutTicks;
   }
 
-  /** Lets the election timeout pass after `ticks`, and lets other candidates have this vote. */
+  /** Makes the election timeout end after `ticks`, and allows this node to vote for other candidates. */
   timeOutAfter(ticks: number): void {
     this.elapsedTicks = this.#options.electionTicks;
     this.#timeoutTicks = this.elapsedTicks + ticks;
@@ -92,7 +92,7 @@ export class Voter {
     return true;
   }
 
-  /** For a request of this term or an older one. */
+  /** Answers a request of this term or of an older term. */
   onRequest(request: VoteRequest): void {
     const { term, votedFor } = this.vote;
     const isFree = votedFor === undefined ? this.leader === undefined : votedFor === request.from;
@@ -157,7 +157,7 @@ export class Voter {
   }
 }
 
-/** Whether a log with the last entry `theirs` is at least as up to date as one with `ours`. */
+/** Whether a log that ends at `theirs` is at least as up to date as a log that ends at `ours`. */
 export function covers(theirs: LogPosition, ours: LogPosition): boolean {
   if (theirs.lastTerm !== ours.lastTerm) return theirs.lastTerm > ours.lastTerm;
   return theirs.lastIndex >= ours.lastIndex;

@@ -119,7 +119,7 @@ const CHANGES: { [K in Command['kind']]: (group: BrokerGroup, command: Command<K
     const replicas = new Map([...group.replicas].filter(([id]) => !brokerIds.includes(id)));
     const syncStateSet = group.syncStateSet.filter((id) => replicas.has(id));
     const masterId = syncStateSet.find((id) => id === group.masterId);
-    // Only a new epoch fences the replicas of a master that is removed.
+    // If the master is removed, only a new epoch fences its replicas.
     const mustFence = masterId !== group.masterId && laggingMaxOf(group) > 0;
     return { ...(mustFence ? endTerm(group) : group), replicas, masterId, syncStateSet };
   },
@@ -154,8 +154,9 @@ export function byProgress(one: Candidate, other: Candidate): number {
 }
 
 /**
- * The master that a command names. Commands of version 0.1, which Raft logs still have, list all live
- * brokers instead. Then members of the SyncStateSet come first, and the present master may stay.
+ * The master that a command names. Raft logs may still contain commands of version 0.1, which list all
+ * live brokers instead. For such a command, members of the SyncStateSet come first, and the present
+ * master may stay.
  */
 function masterNamedBy(command: Command<'elect-master'>, group: BrokerGroup): number | undefined {
   const { brokerId, candidates, hasRestarted = false, isDesignated, mayBeUnclean } = command;

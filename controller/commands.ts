@@ -8,9 +8,9 @@
  */
 import type { GroupEvent } from '../protocol/bodies/mod.ts';
 
-/** The log that a broker had before it got its id: a past that the controllers do not know. */
+/** The log that a broker had before it got its id. The controllers do not know that log's history. */
 export interface EarlierLog extends Pick<Candidate, 'epoch' | 'maxOffset'> {
-  /** The brokers that this group had, if its store remembers that. A backup does not. */
+  /** The number of brokers that the group had, if the broker's store remembers it. A backup does not. */
   readonly groupSize?: number | undefined;
 }
 
@@ -18,25 +18,25 @@ export interface Replica {
   readonly address: string;
   /** Distinguishes a repeated request for an id from another broker's request for the same id. */
   readonly checkCode: string;
-  /** The process that registered last. A copy of its store, or an earlier process, has another. */
+  /** The process that registered last. An earlier process, or one on a copied store, has another id. */
   readonly startId?: string | undefined;
   readonly earlierLog?: EarlierLog | undefined;
-  /** A new store has asked for an id at its address, and it has not registered since. */
+  /** A new store has asked for an id at this address, and the replica has not registered since. */
   readonly isReplaced?: true | undefined;
 }
 
-/** What is known of a group whose master is Gantry's. `safety.ts` has the rules. */
+/** What is known about a group whose master is a Gantry broker. `safety.ts` has the rules. */
 export interface Safety {
   /** Brokers outside the SyncStateSet that still have every confirmed record. */
   readonly eligible: readonly number[];
   /** The copies that the master needs for an acknowledgement; 0 if it waits for no replica. */
   readonly requiredCopies: number;
-  /** So many brokers in sync or eligible may lack a confirmed record: see `fencing.ts`. */
+  /** How many of the in-sync or eligible brokers may lack a confirmed record: see `fencing.ts`. */
   readonly laggingMax?: number | undefined;
   readonly masterStartId?: string | undefined;
   /** The master has the best log that is left, but that log may have been behind. */
   readonly mayLackTail?: boolean | undefined;
-  /** So much was confirmed at least when the term ended. A restarted controller has no other source. */
+  /** At least this much was confirmed when the term ended. A restarted controller has no other source. */
   readonly confirmOffset?: number;
   /** The last master epoch that was allowed to begin without all confirmed records. */
   readonly lossEpoch: number;
@@ -54,16 +54,16 @@ export interface BrokerGroup {
   readonly lastMasterId?: number;
   /** Grows with each election. */
   readonly masterEpoch: number;
-  /** Its members have every acknowledged message, except for `laggingMax` of them. */
+  /** The members have every acknowledged message, except for up to `laggingMax` members. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
-  /** Valid only for its epoch of the set: a controller of version 0.1 keeps it without updates. */
+  /** Valid only for the set epoch that it names: a controller of version 0.1 does not update it. */
   readonly safety?: Safety & { readonly syncStateSetEpoch: number };
   /** The oldest comes first. `election-history.ts` has the rules. */
   readonly history?: readonly GroupEvent[];
 }
 
-/** When and why the leader proposed a command. It is only for the history. */
+/** When and why the leader proposed a command. Used only for the history. */
 export interface Cause {
   readonly timestamp: number;
   readonly kind?: 'elected' | 'handedOver' | 'forcedElection';
@@ -81,7 +81,7 @@ interface Fields {
     readonly masterId: number;
     readonly masterEpoch: number;
     readonly alive: readonly number[];
-    /** Absent if the master is RocketMQ's. */
+    /** Absent if the master is a RocketMQ broker. */
     readonly requiredCopies?: number | undefined;
     readonly laggingMax?: number | undefined;
   };
@@ -98,7 +98,7 @@ interface Fields {
     /** Whether replicas that may lack acknowledged messages can be elected. */
     readonly mayBeUnclean: boolean;
     /**
-     * The master has restarted. After a power loss it may lack messages that the others have, so it
+     * The master has restarted. After a power loss it may lack messages that other brokers have, so it
      * is elected again only if no other member of the SyncStateSet is alive.
      */
     readonly hasRestarted?: boolean;

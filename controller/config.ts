@@ -26,7 +26,7 @@ import { type Disk, parseAddress } from '../runtime/mod.ts';
 export const STATE_FILE = 'controller.state';
 const HOUR_MS = 3_600_000;
 
-/** A file for RocketMQ's jRaft controllers names the group with other keys. The Raft is ours in both cases. */
+/** A file for RocketMQ's jRaft controllers names the group with other keys. Both types use our Raft. */
 const type = oneOf(['DLedger', 'jRaft'], {
   fallback: 'DLedger',
   doc: 'Which keys name the group: `controllerDLeger…` or `jRaft…`.',
@@ -168,7 +168,7 @@ export function defaultStateFolder(disk: Pick<Disk, 'exists'>, config: Controlle
   return isAlone ? folder : subfolder;
 }
 
-/** The group as the keys `jRaft…` name it. */
+/** The Raft group as the `jRaft…` keys describe it. */
 function jraftGroup(textOf: (key: JraftKey) => string) {
   const listOf = (key: JraftKey) => textOf(key).split(',');
   const ids = listOf('jRaftInitConf').map((id) => id.trim());

@@ -12,15 +12,15 @@ import type { BrokerGroup, Cause } from './commands.ts';
 import { laggingMaxOf } from './safety.ts';
 
 const EVENTS_MAX = 32;
-/** Brokers that work report the end of their logs within this time after the end of a term. */
+/** After the end of a term, working brokers report the end of their logs within this time. */
 export const FENCING_MS = 1500;
 
 /** Why an election is held. */
 export interface Occasion {
   readonly why: Exclude<keyof typeof REASONS, 'first' | 'noMaster' | 'fellBehind' | 'replicaLost'>;
-  /** The broker that is wanted; otherwise the one that has asked, or has registered. */
+  /** The broker that is wanted as master; otherwise the broker that has asked or has registered. */
   readonly brokerId?: number | undefined;
-  /** The state in which that broker was chosen. */
+  /** The state of the group when that broker was chosen. */
   readonly seen?: Pick<BrokerGroup, 'masterEpoch'>;
   /** The broker process that has asked, and the master epoch that it knew. */
   readonly asker?: {
@@ -54,7 +54,7 @@ const REASONS = {
   replicaLost: 'The replica was not alive',
 } as const;
 
-/** `after` with the events by which it differs from `before`. */
+/** Returns `after`, with the changes since `before` added to its history. */
 export function withEvents(before: BrokerGroup, after: BrokerGroup, cause: Cause): BrokerGroup {
   const all = [...(before.history ?? []), ...eventsOf(before, after, cause)];
   const [lost, elected] = all.slice(-2);
@@ -63,7 +63,7 @@ export function withEvents(before: BrokerGroup, after: BrokerGroup, cause: Cause
     const isOne = elected.timestamp - lost.timestamp < FENCING_MS;
     if (isOne) all.splice(-2, 2, { ...elected, reason: lost.reason });
   }
-  // A replica that leaves and joins all the time must not displace the elections.
+  // A replica that keeps leaving and joining must not push the elections out of the history.
   const sorts = Map.groupBy(all, ({ kind }) => kind === 'joinedSync' || kind === 'leftSync');
   const kept = new Set([...sorts.values()].flatMap((events) => events.slice(-EVENTS_MAX)));
   return { ...after, history: all.filter((event) => kept.has(event)) };

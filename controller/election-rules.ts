@@ -12,12 +12,12 @@ import { type Brokers, isKnownBehind, markLagging, mayConfirm } from './fencing.
 import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
 import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
 
-/** How long controllers without a history listen for brokers, if no number of them is enough. */
+/** How long controllers without a history wait for brokers, if no number of logs gives certainty. */
 const LISTEN_MS = 3000;
-/** How long they wait for more brokers with a log, before they begin with too few. */
+/** How long such controllers wait for more brokers with a log, before they begin with too few logs. */
 const TOO_FEW_LOGS_MS = 10_000;
 
-/** How long restarted replicas wait for a master that did not wait for them. */
+/** How long restarted replicas wait for a last master that replicated asynchronously. */
 const LAST_MASTER_MS = 10_000;
 
 const SKIPPED_EPOCHS_RANGE = 9000;
@@ -37,11 +37,11 @@ export interface Situation extends Brokers {
 
 export interface Choice {
   readonly master: Heartbeat;
-  /** Whether it may lack confirmed records, which the other brokers then cut from their logs. */
+  /** Whether the master may lack confirmed records, which the other brokers then cut from their logs. */
   readonly acceptsLoss: boolean;
 }
 
-/** The next master, or why there is no new one. With `mayBeUnclean`, any is better than none. */
+/** The next master, or why there is none. With `mayBeUnclean`, any master is better than none. */
 export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean) {
   const { why, brokerId, seen } = occasion;
   if (keepsMaster(now, occasion)) {
@@ -72,7 +72,7 @@ export function wantsNewEpoch(group: BrokerGroup, { minEpoch = 0 }: Heartbeat): 
   return minEpoch > group.masterEpoch;
 }
 
-/** The master of a group without a history may lack records, so a new epoch is an open election there. */
+/** Without a history the master may lack records, so any broker may win when it asks for a new epoch. */
 function namesBroker(group: BrokerGroup, { why }: Occasion): boolean {
   if (why === 'newEpoch') return !safetyOf(group).isBlank;
   return ['requested', 'stalled', 'forced'].includes(why);
@@ -95,7 +95,7 @@ export function endsTerm(group: BrokerGroup, registeredId: number): boolean {
   return group.masterId !== undefined && isBlank && earlierLog !== undefined;
 }
 
-/** `stalled-masters.ts` names only complete brokers, and a person may force any. */
+/** `stalled-masters.ts` names only complete brokers, and a person may force any broker. */
 function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion): boolean {
   const { group, alive } = now;
   if (occasion.why !== 'requested' || isNew(group)) return true;
@@ -105,10 +105,10 @@ function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion)
   return isWhole && completeReplicas(group).includes(brokerId);
 }
 
-/** A master that hands over has waited for its successor, and confirms nothing without it. */
+/** A master that hands over has waited for its successor, and confirms nothing without the successor. */
 function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
   const isSameEpoch = asker?.masterEpoch === group.masterEpoch && group.masterId !== undefined;
-  // Version 0.1 has not noted which process it elected.
+  // Version 0.1 did not record which process it elected.
   return isSameEpoch && asker.startId === (safetyOf(group).masterStartId ?? asker.startId);
 }
 
@@ -131,10 +131,10 @@ export function chooseSafely(situation: Situation): Heartbeat | string {
   const alive = markLagging(situation);
   const candidates = alive.filter(({ brokerId }) => completeReplicas(group).includes(brokerId));
   const whole = candidates.filter(({ logState }) => logState === 'complete');
-  // Of the brokers that have caught up, one with all its tables serves sooner.
+  // Among the brokers that have caught up, a broker with all its tables can serve sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
   const best = certain ?? chooseRestarted({ ...situation, alive }, candidates);
-  // A proof counts more than a confirm offset, which includes what a broker stored while it ran alone.
+  // Trust a proof more than a confirm offset, which includes what a broker stored while it ran alone.
   const isUnproven = typeof best !== 'string' && best.logState === 'mayLackTail';
   return isUnproven && isKnownBehind(situation, best) ? BEHIND : best;
 }
@@ -179,14 +179,14 @@ function findLongest(best: Heartbeat, candidates: Heartbeat[], alive: readonly H
   const longer = alive.filter((it) => it.epoch === best.epoch && it.maxOffset > best.maxOffset);
   const ranked = chooseBest(longer) ?? best;
   if (candidates.some((it) => it.logState === 'restarted' && it.epoch >= 0)) return ranked;
-  // Each candidate had all confirmed records. So a longer one has lost fewer, even without its epochs.
+  // Each candidate had all confirmed records. So a longer log has lost fewer, even without its epochs.
   const unranked = candidates.filter((it) => it.epoch < 0 && it.maxOffset > ranked.maxOffset);
   return chooseBest(unranked) ?? ranked;
 }
 
 /**
- * With `Async`, only the last master surely has all messages. If it was of version 0.1, only its
- * tables know what was deleted.
+ * With `Async`, only the last master surely has all messages. If that master ran version 0.1, only its
+ * tables show what was deleted.
  */
 function preferLastMaster(situation: Situation, best: Heartbeat): Heartbeat | string {
   const { group, alive, waitedMs } = situation;
@@ -203,9 +203,9 @@ function mayReturn({ group, alive }: Situation, id: number): boolean {
 }
 
 /**
- * The group is new, or the controllers have lost their data. Every confirmed record is on
- * `requiredCopies` brokers, which is a majority unless it is 1. So any such number of brokers that
- * have kept their logs includes one with everything.
+ * Chooses a master if the group is new, or if the controllers have lost their data. Every confirmed
+ * record is on `requiredCopies` brokers, which is a majority unless it is 1. So among that many brokers
+ * with intact logs, one has all confirmed records.
  *
  * A restored backup is only one log, and an operator starts more brokers only when there is a master.
  * So after a while the best of too few logs wins. The group then stays blank: until it has enough
@@ -223,12 +223,12 @@ function withoutHistory(situation: Situation): Heartbeat | string {
   if (logs.length > 0 && best.epoch >= 0 && waitedMs < listenMsOf(situation, best)) {
     return 'The controllers have no history of this group: waiting for more brokers with a log';
   }
-  // The log of a master that has run all the time has grown since.
+  // If a master has kept running, its log has grown since it got its id.
   const present = (log: Heartbeat) => alive.find((it) => it.brokerId === log.brokerId) ?? log;
   return logs.map(present).find((it) => it.isMaster && it.epoch === best.epoch) ?? present(best);
 }
 
-/** The brokers that came with a log, as they were then. */
+/** The brokers that had a log when they got their ids, with the state of that log at that time. */
 function earlierLogsOf({ replicas }: BrokerGroup, alive: readonly Heartbeat[]): Heartbeat[] {
   return alive.flatMap((broker) => {
     const earlierLog = replicas.get(broker.brokerId)?.earlierLog;
@@ -237,9 +237,9 @@ function earlierLogsOf({ replicas }: BrokerGroup, alive: readonly Heartbeat[]): 
 }
 
 function listenMsOf({ group, alive }: Situation, { requiredCopies }: Heartbeat): number {
-  // A log that is ranked without its epochs does not show that the others have everything.
+  // A log that is ranked without its epochs does not show that the other logs are complete.
   const logs = earlierLogsOf(group, alive).filter(({ epoch }) => epoch >= 0);
-  // A group with this majority has no more brokers.
+  // If `requiredCopies` is a majority, the group cannot have more brokers than this.
   const areAllThere = requiredCopies > 1 && alive.length >= 2 * requiredCopies - 1;
   const hasListenedBefore = group.masterEpoch > UNKNOWN_EPOCHS;
   if (areAllThere || hasListenedBefore) return 0;
@@ -249,19 +249,19 @@ function listenMsOf({ group, alive }: Situation, { requiredCopies }: Heartbeat):
 }
 
 /**
- * A master that was chosen among too few logs may lack confirmed records. A broker that has them does
- * not follow it, so it gets a set that can confirm only when all brokers follow. The stores say how
- * many those are. A backup does not, and needs nobody else: a person has chosen it.
+ * A master that was chosen among too few logs may lack confirmed records, and a broker that has those
+ * records does not follow it. So the master gets a set that can confirm only when all brokers follow.
+ * The stores know the number of brokers. A backup does not, and need not wait: a person has chosen it.
  */
 export function findReasonToWait(group: BrokerGroup, setSize: number, requiredCopies = 0) {
   const sizes = Array.from(group.replicas.values(), (it) => it.earlierLog?.groupSize ?? 0);
-  // A group with this majority has no more brokers, even if the store is from a larger one.
+  // `requiredCopies` is a majority, which limits the size even if the store is from a larger group.
   const size = Math.min(Math.max(0, ...sizes), 2 * requiredCopies - 1);
   if (!safetyOf(group).isBlank || setSize >= size) return undefined;
   return `The controllers have no history of this group, and a missing broker may have more messages: start all ${size} brokers, or see \`gantry admin broker force-election\``;
 }
 
-/** Whether the group has gone on after this state, which is then treated like a lost one. */
+/** Whether the brokers have a newer state than the controllers. The old state then counts as lost. */
 export function isOutdated({ group, alive }: Situation): boolean {
   const { masterEpoch, masterId, replicas, syncStateSetEpoch } = group;
   const { isBlank, requiredCopies } = safetyOf(group);
@@ -270,26 +270,26 @@ export function isOutdated({ group, alive }: Situation): boolean {
   const master = alive.find((it) => it.brokerId === masterId);
   const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
   if (leads && (master.setEpoch ?? 0) > syncStateSetEpoch) return true;
-  // Controllers that lose their data count the epochs of the set anew, but not those of the master.
+  // Controllers that lose their data restart the set epochs, but not the master epochs.
   const later = alive.filter(
     (it) =>
       (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
       ((it.seenMasterEpoch ?? 0) >= masterEpoch && (it.seenSetEpoch ?? 0) > syncStateSetEpoch),
   );
-  // A store from elsewhere may have any epoch. It counts for nothing against a working group.
+  // A store from elsewhere may have any epoch, so it is ignored if the group works.
   const agreeing = alive.filter(
     (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch && !later.includes(it),
   );
   if (agreeing.length >= Math.max(1, requiredCopies)) return false;
   const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
-  // Such a store gets no role. So without one, a single broker is believed only if none disagrees.
+  // A foreign store gets no role. So a single broker without a role counts only if none disagrees.
   const believed = later.filter(
     (it) => agreeing.length === 0 || it.isMaster || it.logState === 'complete',
   );
   return isMajority || believed.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
 }
 
-/** The command that makes the choice the state of the group. Without one, it ends the master's term. */
+/** The command that applies the choice to the group. Without a choice, it ends the master's term. */
 export function commandFor(now: Situation, choice: Choice | undefined, cause: Cause) {
   const { alive, confirmedByDead, group } = now;
   const command = { kind: 'elect-master', brokerName: group.brokerName, ...NOBODY, cause } as const;
@@ -297,8 +297,8 @@ export function commandFor(now: Situation, choice: Choice | undefined, cause: Ca
   const { acceptsLoss, master } = choice;
   const { brokerId, epoch, maxOffset, priority, requiredCopies, startId } = master;
   const known = alive.flatMap((it) => [it.epoch, it.masterEpoch, (it.minEpoch ?? 0) - 1]);
-  // The number depends on the time. So controllers that lose their data again give another epoch,
-  // and no two masters write different records under the same one.
+  // The epoch depends on the time. So controllers that lose their data again choose another epoch, and
+  // no two masters write different records in the same epoch.
   const unknown = UNKNOWN_EPOCHS + (Math.floor(cause.timestamp / 1000) % SKIPPED_EPOCHS_RANGE);
   const skipped = hasUnknownPast(group) && epoch >= 0 ? unknown : 0;
   const lastEpoch = Math.max(group.masterEpoch, ...known) + skipped;

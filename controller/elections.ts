@@ -2,7 +2,7 @@
 import { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
 
-/** A scan that is later than this shows a pause. */
+/** If a scan is late by more than this, the controller was paused. */
 const PAUSE_MS_MIN = 200;
 const LONG_PAUSE_MS = 1000;
 
@@ -18,13 +18,13 @@ export class Elections {
     this.#scanDueMs = parts.clock.monotonicMs() + parts.config.scanNotActiveBrokerInterval;
   }
 
-  /** Whether requests that it reads now may have waited so long that their senders have given up. */
+  /** Whether the requests that arrive now may have waited so long that their senders have given up. */
   get hasJustWoken(): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     return nowMs - this.#scanDueMs > LONG_PAUSE_MS || nowMs - this.#wokeMs < LONG_PAUSE_MS;
   }
 
-  /** The next scan drops it if it is unused. */
+  /** The next scan drops the returned election if it is unused. */
   of(brokerName: string): MasterElection {
     const election = this.byName.get(brokerName) ?? new MasterElection(this.#parts, brokerName);
     this.byName.set(brokerName, election);
@@ -48,7 +48,7 @@ export class Elections {
     for (const { brokerName } of groups.all) this.of(brokerName);
     for (const [brokerName, election] of this.byName) {
       const scan = (): void => election.scan(lateMs > PAUSE_MS_MIN ? lateMs : 0, ledMs);
-      // A bug that one group meets must not stop the elections of the others.
+      // A bug in one group's election must not stop the elections of the other groups.
       internalErrors.attempt('checking a broker group', scan, { brokerName });
       if (election.isUnused) this.byName.delete(brokerName);
     }

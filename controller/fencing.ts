@@ -10,14 +10,14 @@ import type { BrokerGroup } from './commands.ts';
 import type { Heartbeat } from './live-brokers.ts';
 import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
 
-/** How long an election waits for more brokers, if one that it relies on may have an old store. */
+/** How long an election waits for more brokers, if it relies on a broker that may have an old store. */
 const OLD_COPY_MS = 3000;
 
 export interface Brokers {
   readonly group: BrokerGroup;
   /** The registered brokers that are alive. */
   readonly alive: readonly Heartbeat[];
-  /** For how long no broker has been added to them. */
+  /** The time since a broker was last added to `alive`. */
   readonly steadyMs?: number;
   /** The highest confirm offset that was heard from a broker that is gone. */
   readonly confirmedByDead?: number;
@@ -32,26 +32,27 @@ export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
   return isWarningWrong && (broker.setEpoch ?? Number.POSITIVE_INFINITY) < group.syncStateSetEpoch;
 }
 
-/** Whether a broker lacks records that a dead broker has confirmed. Only a person may give them up. */
+/** Whether a broker lacks records that a dead broker confirmed. Only a person may accept that loss. */
 export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffset }: Heartbeat) {
   // A store without its tables reports one byte less.
   return laggingMaxOf(group) > 0 && !mayConfirm(group) && maxOffset + 1 < confirmedByDead;
 }
 
 /**
- * The brokers as the other rules should see them. One that is not fenced is missing. One that may lack
- * confirmed records is like one that may have lost its tail.
+ * The brokers as the other rules should see them. A broker that is not fenced is left out. A broker
+ * that may lack confirmed records is treated as if it may have lost the end of its log.
  */
 export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const { alive, group } = brokers;
-  // A restored controller may have an outdated 0, so a broker's own warning counts too.
+  // A restored controller may have an outdated `laggingMax` of 0, so a broker's warning counts too.
   if (laggingMaxOf(group) === 0) {
     return alive.map((it) => (warnsOfLag(it) ? asLagging(it) : it));
   }
   const proof = findProof(brokers);
   return alive.flatMap((broker) => {
     const hasAll = hadAll(group, broker) && broker.logState === 'complete';
-    // A master whose disk refuses its epoch does not report that epoch, but its log stands still.
+    // A master that cannot write its epoch to disk does not report that epoch, but its log does not
+    // grow.
     const needsNoFence = hasEligible(group) && (hasAll || broker.brokerId === group.masterId);
     if (!isFenced(group, broker)) return needsNoFence ? broker : [];
     return hasAll || (proof !== undefined && byLog(broker, proof) >= 0)
@@ -60,7 +61,7 @@ export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   });
 }
 
-/** A log that has every confirmed record. All logs that are at least as new have them too. */
+/** Finds a log with every confirmed record. Any log that is at least as new has them too. */
 function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat | undefined {
   const fenced = alive
     .filter((it) => completeReplicas(group).includes(it.brokerId) && isFenced(group, it))
@@ -86,8 +87,8 @@ function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat
 
 function isFenced(group: BrokerGroup, broker: Heartbeat): boolean {
   if (mayConfirm(group)) return false;
-  // A Java broker reports no master epoch. No master lets a Java broker lag, so this one was started
-  // later, on the store of a Gantry broker.
+  // A Java broker reports no master epoch. No master lets a Java broker lag, so this Java broker was
+  // started later, on the store of a Gantry broker.
   if (broker.startId === undefined) return true;
   const knowsSet = group.masterId === undefined || broker.setEpoch === group.syncStateSetEpoch;
   return broker.masterEpoch >= group.masterEpoch && knowsSet;

@@ -1,4 +1,4 @@
-/** The requests that a controller serves. Those about broker groups need the leader. */
+/** The requests that a controller serves. Only the leader answers requests about broker groups. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import * as bodies from '../protocol/bodies/mod.ts';
 import { type controllerRequests, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
@@ -22,7 +22,7 @@ type Answer<N extends Name> = ReturnType<Handlers<Table>[N]>;
 
 export type Parts = ControllerParts & { elections: Elections; configFile: string | undefined };
 
-/** Requests can never change these, whatever `configBlackList` says. */
+/** Requests can never change these options, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'configStorePath', 'rocketmqHome'];
 
 export function controllerHandlers(parts: Parts): Handlers<Table> {
@@ -48,7 +48,7 @@ const ofBrokers = {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
     requireSameSite(election, broker);
-    // After a power cut, the connection to its earlier process looks open, and would lose a notice.
+    // After a power cut, the connection to the broker's old process looks open and would lose a notice.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     election.live.onHeartbeat(broker, connection, clock.monotonicMs());
     election.onHeard(broker);
@@ -149,7 +149,7 @@ const ofBrokers = {
 } satisfies Partial<Served>;
 
 const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
-  /** The first request is a preview. The second one names the epoch of the preview. */
+  /** The first request is a preview. The second request names the epoch that the preview showed. */
   async CONTROLLER_FORCE_ELECTION({ header }, { elections, node }) {
     const { brokerName, masterEpoch } = header;
     await node.readBarrier();
@@ -248,7 +248,7 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
   },
 };
 
-/** A broker of the standby would lift the primary's controllers into its own generation for good. */
+/** A broker of the standby site would move the primary's controllers to its own generation for ever. */
 function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbeat>): void {
   const { siteName } = asker;
   const isMember = ({ brokerId = 0, startId }: Partial<Heartbeat>): boolean =>
@@ -264,8 +264,8 @@ function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbe
 function requireOwnId({ group, live }: MasterElection, asker: Command<'register-broker'>): void {
   const { address, brokerId, brokerName } = asker;
   const name = `Broker id ${brokerId} of "${brokerName}"`;
-  // Controllers without a history may have given it to an empty broker. They rank only the logs that
-  // brokers apply with, so this one must apply again.
+  // Controllers without a history may have given the id to an empty broker. They rank only the logs
+  // that brokers report when they apply for an id, so this broker must apply again.
   const replica = group && safetyOf(group).isBlank ? group.replicas.get(brokerId) : undefined;
   const isGiven = replica && replica.earlierLog === undefined && replica.address !== address;
   if (isGiven && (live.find(asker)?.maxOffset ?? 0) > 0) {

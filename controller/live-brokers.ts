@@ -15,9 +15,9 @@ import { NO_GROUP } from './broker-groups.ts';
 import type { BrokerGroup } from './commands.ts';
 import { completeReplicas, safetyOf } from './safety.ts';
 
-/** If brokers are silent again and again, their group gets up to this many times their timeout. */
+/** If brokers fall silent again and again, their timeout grows by up to this factor. */
 const TIMEOUT_FACTOR_MAX = 8;
-/** The timeout is their own again after this time without such a silence. */
+/** After this time without such a silence, the brokers' own timeout applies again. */
 const SILENCE_MEMORY_MS = 60_000;
 /** A silence of more than this many timeouts is an outage, not a lack of processor time. */
 const SHORT_SILENCE_TIMEOUTS = 3;
@@ -27,7 +27,7 @@ const PRIORITY_LAST = 2 ** 31 - 1;
 
 export type Heartbeat = Readonly<ReturnType<typeof heartbeatOf>>;
 
-/** The header, with defaults for what RocketMQ's brokers do not send. They have no `startId`. */
+/** The header, with defaults for the fields that RocketMQ's brokers omit. `startId` has no default. */
 export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BROKER_HEARTBEAT'>) {
   const { brokerAddr: address, brokerId, ...rest } = header;
   if (brokerId === undefined) {
@@ -52,9 +52,9 @@ export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BR
 /** A process of a broker, with its last heartbeat. */
 interface Process extends Heartbeat {
   heardMs: number;
-  /** Since when it has been heard without a break. */
+  /** Since when the process has been heard without a break. */
   readonly sinceMs: number;
-  /** The connections of its heartbeats. When all have closed, it counts as dead at once. */
+  /** The connections that bring its heartbeats. When all have closed, the process counts as dead. */
   readonly connections: Set<object>;
   state: 'alive' | 'silent' | 'closed';
 }
@@ -62,9 +62,9 @@ interface Process extends Heartbeat {
 export class LiveBrokers {
   readonly #group: () => BrokerGroup | undefined;
   readonly #log: Log | undefined;
-  /** The last process of each id stays after its end. */
+  /** The last process of each id stays in the list after it has ended. */
   #processes: Process[] = [];
-  /** How often a broker came back soon after its timeout, and when one last did. */
+  /** How often a broker came back soon after its timeout, and when that last happened. */
   #silences = { count: 0, lastMs: 0 };
   /** The master's last heartbeat, and the epoch of the set at that time. */
   #ofMaster: { readonly heartbeat: Heartbeat; readonly setEpoch: number } | undefined;
@@ -74,7 +74,7 @@ export class LiveBrokers {
     this.#log = log;
   }
 
-  /** Also the dead ones, and those that have no id in the group yet. */
+  /** Includes dead brokers, and brokers that have no id in the group yet. */
   get registered(): readonly Process[] {
     return this.#processes.filter(({ address, brokerId, startId }) => {
       const replica = this.#group()?.replicas.get(brokerId);
@@ -110,7 +110,7 @@ export class LiveBrokers {
     if (leads && this.registered.includes(process)) this.#ofMaster = { heartbeat, setEpoch };
   }
 
-  /** Returns the brokers that have just timed out. A pause of this controller is not their silence. */
+  /** Returns the brokers that have just timed out. A pause of this controller does not count as silence. */
   expire(nowMs: number, pauseMs = 0): readonly Heartbeat[] {
     for (const it of this.#processes) it.heardMs = Math.min(nowMs, it.heardMs + pauseMs);
     return this.#end('silent', (it) => nowMs - it.heardMs > this.#timeoutOf(it));
@@ -122,7 +122,7 @@ export class LiveBrokers {
     return this.#end('closed', ({ connections }) => connections.size === 0);
   }
 
-  /** How much was confirmed, by the last heartbeats of the complete brokers that are gone. */
+  /** The confirm offset according to the last heartbeats of the complete brokers that are gone. */
   findConfirmedByDead(group: BrokerGroup): number {
     const dead = completeReplicas(group).filter((id) => !this.ids.includes(id));
     const heard = this.registered.filter(({ brokerId }) => dead.includes(brokerId));
@@ -138,8 +138,8 @@ export class LiveBrokers {
   }
 
   /**
-   * Whether its connection closed, or it fell silent while another broker of its group was heard.
-   * The silence of all brokers may be the fault of this controller.
+   * Whether the broker's connection closed, or the broker fell silent while another broker of its group
+   * was heard. If all brokers are silent, the fault may be with this controller.
    */
   isSurelyLost(brokerId: number | undefined): boolean {
     const wasOtherHeard = ({ heardMs }: Process): boolean =>
@@ -149,8 +149,8 @@ export class LiveBrokers {
   }
 
   /**
-   * The new process replaces the dead ones of its id, and one at its own address. The registered one
-   * stays, because this may be a late heartbeat of an earlier process.
+   * The new process replaces the dead processes with its id, and a process at its own address. The
+   * registered process stays, because the heartbeat may be a late one from an earlier process.
    */
   #add(process: Process): void {
     const { address, brokerId } = process;
@@ -161,7 +161,7 @@ export class LiveBrokers {
     this.#processes = [...others, process];
   }
 
-  /** What starves one master may starve the next. Brokers that come back together count once. */
+  /** A lack of processor time may hit the next master too. Brokers that return together count once. */
   #countSilence(process: Process, nowMs: number): void {
     const { count, lastMs } = this.#silences;
     if (nowMs - process.heardMs >= SHORT_SILENCE_TIMEOUTS * this.#timeoutOf(process)) return;
@@ -171,7 +171,7 @@ export class LiveBrokers {
     if (count > 0) this.#log?.warn('Brokers are late again and again: they get more time', facts);
   }
 
-  /** One silence can happen to any broker. Each further one doubles the timeout. */
+  /** One silence can happen to any broker. Each further silence doubles the timeout. */
   #timeoutOf({ timeoutMs }: Process): number {
     return timeoutMs * Math.min(TIMEOUT_FACTOR_MAX, 2 ** Math.max(0, this.#silences.count - 1));
   }
@@ -183,7 +183,7 @@ export class LiveBrokers {
   }
 }
 
-/** Whether the process that was elected is among these. */
+/** Whether the process that was elected is among `brokers`. */
 export function hasMaster(group: BrokerGroup, brokers: readonly Heartbeat[]): boolean {
   const { masterStartId: id } = safetyOf(group);
   return brokers.some((it) => it.brokerId === group.masterId && (id ?? it.startId) === it.startId);

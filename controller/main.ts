@@ -29,7 +29,7 @@ import { RaftMembership } from './raft-membership.ts';
 interface ControllerOptions {
   /** The properties file of the controller. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
-  /** Names of the options that were set explicitly; if absent, all were. */
+  /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
   /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
@@ -37,7 +37,7 @@ interface ControllerOptions {
 
 export type Controller = Readonly<Awaited<ReturnType<typeof startController>>>;
 
-/** Resolves once it listens. Rejects with a `NetworkError`, or a `DiskError` for its state. */
+/** Resolves once the controller listens. Rejects with a `NetworkError` or a `DiskError`. */
 export async function startController(
   machine: Runtime,
   config: ControllerConfig,
@@ -55,7 +55,7 @@ export async function startController(
   const parts = { ...shared, elections: new Elections(shared), configFile };
   const { client, elections, groups, internalErrors, node, relay } = parts;
   const membership = new RaftMembership(parts);
-  // Only Raft changes what a controller stores. All else decides, so its bugs are contained.
+  // Only Raft changes what a controller stores. Other code only decides, so its bugs are contained.
   const watch = runtime.clock.every(config.scanNotActiveBrokerInterval, () => {
     internalErrors.attempt('checking the brokers', () => elections.scan());
     internalErrors.attempt('checking the controllers', () => membership.reconcile());

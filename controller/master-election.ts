@@ -28,17 +28,17 @@ const LOSSES = { silent: 'it is silent', closed: 'its connection is closed' };
 
 export class MasterElection {
   readonly live: LiveBrokers;
-  /** Elections after the first, by the state of the master that they replaced. */
+  /** Counts the elections after the first, by the state of the master that they replaced. */
   readonly replacements = { alive: 0, lost: 0 };
   readonly #parts: ControllerParts;
   readonly #name: string;
   #stalled = new StalledMasters();
-  /** The end of the last task, while there is one. */
+  /** Resolves when the last queued task ends; undefined if no task is queued. */
   #turn: Promise<unknown> | undefined;
   #isElecting = false;
   /** Since when the group has needed a master, and the reason that was logged last. */
   #waiting: { sinceMs?: number; reason?: string } = {};
-  /** The broker that a person wants after the master of this epoch, while that person waits. */
+  /** The broker that a person wants as successor of this epoch's master, while that person waits. */
   #wanted: { readonly brokerId: number; readonly masterEpoch: number } | undefined;
 
   constructor(parts: ControllerParts, brokerName: string) {
@@ -103,8 +103,9 @@ export class MasterElection {
         this.#warnOnce('A group takes no messages yet', reason);
         throw new Failure('AlterSyncStateSetFailed', reason);
       }
-      // Gantry's master proposes only replicas that follow it, whether the controllers hear them or
-      // not. For others, a member that is not heard must not prevent the removal of a dead one.
+      // A Gantry master proposes only replicas that follow it, whether the controllers hear them or
+      // not. With other masters, a member that is not heard must not prevent the removal of a dead
+      // member.
       const alive = requiredCopies === undefined ? [...heard, ...group.syncStateSet] : asked;
       const cause = { timestamp: this.#parts.clock.wallMs(), heard };
       return this.#fence(
@@ -130,9 +131,9 @@ export class MasterElection {
   }
 
   /**
-   * If replicas in sync may be behind, only their master can wait for the wanted one. The request
-   * travels with the state of the group, so controllers need no rights at the brokers. Undefined: an
-   * ordinary election decides.
+   * If replicas in sync may be behind, only their master can wait until the wanted replica catches up.
+   * The request travels with the state of the group, so controllers need no rights at the brokers.
+   * Resolves with undefined if an ordinary election must decide.
    */
   async askForHandOver(brokerId: number | undefined): Promise<Outcome | undefined> {
     const { clock, node } = this.#parts;

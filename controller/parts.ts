@@ -10,14 +10,14 @@ import { Relay } from './relay.ts';
 
 export type ControllerParts = Readonly<ReturnType<typeof assemble>>;
 
-/** `runtime` does not sign. Only `client` does. */
+/** `runtime` does not sign requests. Only `client` does. */
 export function assemble(runtime: Runtime, config: ControllerConfig, own: Credentials | undefined) {
   const { clock, internalErrors, log } = runtime;
   const client = new RemotingClient(signing(runtime, own), { connectTimeoutMs: 500 });
   const sender = new PeerSender(clock, client);
   const groups = new BrokerGroups();
   const machine = {
-    // A command changes its group in one step, at its end. So one that throws has changed nothing.
+    // A command changes its group only in its last step. So a command that throws has changed nothing.
     apply: (data: Buffer) =>
       internalErrors.attempt('a command of the Raft log', () =>
         groups.apply(JSON.parse(data.toString()) as Command),
@@ -34,7 +34,7 @@ export function assemble(runtime: Runtime, config: ControllerConfig, own: Creden
     heartbeatMs: config.heartbeatMs,
     electionMs: config.electionMs,
     send: (message) => {
-      // A configured address counts before the one that the group has stored.
+      // A configured address has priority over the address that the group has stored.
       const member = [...peersOf(config), ...node.members].find(({ id }) => id === message.to);
       if (member !== undefined) sender.send(member, { code, fields, body: encodeMessage(message) });
     },

@@ -1,12 +1,12 @@
 /**
- * Changes the members of the Raft group to match `controllerDLegerPeers`. That option may change
- * while the leader runs, for instance by `mqadmin updateControllerConfig`.
+ * Changes the members of the Raft group to match `controllerDLegerPeers`. That option may change while
+ * the leader runs, for instance by `mqadmin updateControllerConfig`.
  *
  * One member is added or removed at a time. A new member is a learner, without a vote, until it has
  * caught up. A member whose address has changed keeps its vote.
  *
- * A list that the group has once matched is done. If the members change after that, another leader
- * had a newer list, and this controller does not undo it.
+ * Once the members have matched a list of peers, that list is done. If the members change later,
+ * another leader had a newer list, and this controller does not undo the change.
  */
 import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
 import { findOwnPeer, peersOf } from './config.ts';
@@ -20,7 +20,7 @@ const LEADERLESS_TIMEOUTS = 10;
 
 export class RaftMembership {
   readonly #parts: ControllerParts;
-  /** The present list, if it is done. */
+  /** The present list of peers, if the members have matched it once. */
   #done: string | undefined;
   #warning: string | undefined;
   #ledMs: number;
@@ -50,7 +50,7 @@ export class RaftMembership {
     );
   }
 
-  /** What it means if the list differs from the members. */
+  /** The problem to report when the list of peers differs from the members. */
   #findProblem(): string | undefined {
     const { clock, config, node } = this.#parts;
     if (node.leader) this.#ledMs = clock.monotonicMs();

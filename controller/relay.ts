@@ -1,9 +1,9 @@
 /**
- * Passes requests on to the leader, for brokers that do not reach it. They ask for that with the
- * remark `FOR_LEADER`. The remark is not passed on, so a request makes one hop.
+ * Passes requests on to the leader, for brokers that do not reach it. A broker asks for that with the
+ * remark `FOR_LEADER`. The remark is not passed on, so a request makes only one hop.
  *
- * A request keeps the signature of its sender, and this controller adds none. So the leader allows
- * only what it would allow the sender.
+ * A request keeps the signature of its sender, and this controller adds none. So the leader allows only
+ * what it would allow the sender.
  *
  * Bound: one connection to the leader, and one more for each connection that brings heartbeats.
  */
@@ -31,7 +31,7 @@ export class Relay {
     return remark === FOR_LEADER && !this.#node.isLeader;
   }
 
-  /** A master relies on it that a request which it has given up takes no effect much later. */
+  /** Drops a late request: once a master has given up a request, it must not take effect much later. */
   async ask({ command: { code, fields, body }, connection, name }: Asked, isLate: () => boolean) {
     const [client, leader] = [this.#clientFor(this), this.#node.leader];
     try {
@@ -48,13 +48,13 @@ export class Relay {
     return NO_ANSWER;
   }
 
-  /** Its connection ends with that of the broker, so the leader learns of a death at once. */
+  /** The connection to the leader closes with the broker's, so the leader learns of a death at once. */
   passHeartbeat({ code, fields }: Command, connection: object): void {
     const [client, leader] = [this.#clientFor(connection), this.#node.leader];
     if (leader) client.notify(leader.address, { code, fields }).catch(() => undefined);
   }
 
-  /** Closes what was opened for these connections; by default, everything. */
+  /** Closes the clients that were opened for `connections`; by default, all clients. */
   close(connections: Iterable<object> = this.#clients.keys()): void {
     for (const connection of connections) {
       void this.#clients.get(connection)?.close();

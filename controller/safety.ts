@@ -9,7 +9,7 @@
 import { Failure } from '../protocol/mod.ts';
 import type { BrokerGroup, Command, Safety } from './commands.ts';
 
-/** Without a record of its own, the group is treated as RocketMQ treats it. */
+/** A group without a valid `safety` is treated as RocketMQ treats it. */
 export function safetyOf(group: BrokerGroup): Safety {
   const { masterEpoch, safety, syncStateSetEpoch } = group;
   if (safety?.syncStateSetEpoch === syncStateSetEpoch) return safety;
@@ -34,7 +34,7 @@ export function completeReplicas(group: BrokerGroup): number[] {
   );
 }
 
-/** Only the master changes the set. The checks have RocketMQ's order, to give the same codes. */
+/** Only the master changes the set. The checks run in RocketMQ's order, to give the same codes. */
 export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sync-state-set'>) {
   const { syncStateSet: next, alive, masterId, requiredCopies } = command;
   const { syncStateSet: present, brokerName, replicas } = group;
@@ -57,7 +57,7 @@ export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sy
   if (!next.includes(masterId)) {
     return new Failure('AlterSyncStateSetFailed', `The master is missing from ${shown}`);
   }
-  // Version 0.1 refuses the same set, so its epoch must not change.
+  // Version 0.1 refuses an unchanged set, so the set epoch must not change in that case.
   const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
   const after = safetyAfterChange(group, next, requiredCopies);
   // The master knows only its members. The brokers that have left are as far behind as they were.
@@ -76,7 +76,7 @@ const FENCES = [
 export function safetyAfterChange(group: BrokerGroup, set: readonly number[], requiredCopies = 0) {
   const before = safetyOf(group);
   const isTooSmall = set.length < requiredCopies;
-  // A master that did not wait for its replicas has left none of them complete.
+  // If the master did not wait for its replicas, no replica is known to be complete.
   const complete = isTooSmall && before.requiredCopies > 0 ? completeReplicas(group) : [];
   const eligible = complete.filter((id) => !set.includes(id));
   return { ...before, requiredCopies, eligible, isBlank: before.isBlank && isTooSmall };

@@ -41,7 +41,7 @@ export class StalledMasters {
   }
 }
 
-/** The brokers beside the master that have every confirmed record, if they can serve without it. */
+/** The other brokers that have every confirmed record, if they can serve without the master. */
 function candidatesOf(group: BrokerGroup, alive: readonly Heartbeat[]): readonly Heartbeat[] {
   const others = alive.filter(({ brokerId }) => brokerId !== group.masterId);
   if (others.length < safetyOf(group).requiredCopies) return [];
@@ -53,7 +53,7 @@ function candidatesOf(group: BrokerGroup, alive: readonly Heartbeat[]): readonly
   // Brokers that have restarted cannot catch up with a master that they do not reach.
   const best = chooseSafely({ group, alive: others, waitedMs: 0 });
   if (typeof best !== 'string') return [best];
-  // A master whose full disk refuses its epoch still shows how long a complete log is.
+  // A master that cannot write its epoch to a full disk still shows how long a complete log is.
   if (alive.some(({ isMaster }) => isMaster)) return [];
   const whole = chooseSafely({ group, alive, waitedMs: 0 });
   if (typeof whole === 'string' || whole.epoch < 0) return [];

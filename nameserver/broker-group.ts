@@ -1,9 +1,9 @@
 /** Where the other site serves a group. */
 export interface Primary {
   readonly address: string;
-  /** Of the broker that has said so. */
+  /** The epoch of the broker that has reported this address. */
   readonly epoch: number;
-  /** This site may not know of a new master or a new topic there. */
+  /** This site may not know of a new master or a new topic at the other site. */
   readonly isGuessed: boolean;
 }
 
@@ -14,7 +14,7 @@ export interface BrokerGroup {
   readonly addresses: Map<number, string>;
   enableActingMaster: boolean;
   zoneName: string | undefined;
-  /** At a standby: routes lead there instead. */
+  /** Set at a standby site, whose routes then lead to this primary. */
   primary?: Primary | undefined;
   siteName?: string | undefined;
   otherSiteAddr?: string | undefined;

@@ -1,4 +1,4 @@
-/** Handles requests about the key-value table of tools and the settings of the name server. */
+/** Handles requests about the key-value table that tools use, and about the name server's settings. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import { kvTable } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
@@ -8,7 +8,7 @@ import type { NameServerParts } from './parts.ts';
 
 type Table = typeof nameServerRequests;
 
-/** Requests can never change these, whatever `configBlackList` says. */
+/** Requests can never change these options, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'configStorePath', 'kvConfigPath', 'rocketmqHome'];
 
 export function configHandlers(

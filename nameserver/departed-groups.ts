@@ -1,6 +1,7 @@
 /**
- * The last routes of groups that have a second site, and no broker left at this one. Clients stay with
- * a name server as long as it answers, so it must lead them to the other site if that serves the group.
+ * The last routes of groups that have a second site, and no broker left at this site. Clients stay with
+ * a name server as long as it answers. So the name server must lead them to the other site if that site
+ * serves the group.
  *
  * Bound: a group is forgotten after it has been in no route for a day.
  */
@@ -34,7 +35,7 @@ export class DepartedGroups {
     this.#routes = routes;
   }
 
-  /** Those that belong in routes now. */
+  /** The departed groups that belong in routes now. */
   get shown(): Departed[] {
     return [...this.#all.values()].filter((one) => this.#isShown(one));
   }
@@ -76,7 +77,7 @@ export class DepartedGroups {
     }
   }
 
-  /** The remaining groups know what the other site serves. Without any, only that site can help. */
+  /** The remaining groups know what the other site serves. If none remains, only that site can help. */
   #isShown({ group: { brokerName, cluster }, mayRestart }: Departed): boolean {
     const lists = [...this.#routes.groups.values()]
       .map((other) => (other.cluster === cluster ? other.otherSiteGroups : undefined))

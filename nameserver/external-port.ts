@@ -1,8 +1,8 @@
 /**
- * The port for clients outside of the brokers' network. It serves routes and lists, and nothing
- * that changes the name server.
+ * The port for clients outside of the brokers' network. It serves routes and lists, and nothing that
+ * changes the name server.
  *
- * Invariant: no answer on it has the address of a broker of this site.
+ * Invariant: no answer on this port contains the address of a broker of this site.
  */
 
 import { nameServerRequests } from '../protocol/mod.ts';
@@ -27,7 +27,7 @@ export const EXTERNAL_CODES: ReadonlySet<number> = new Set(
   SERVED.map((name) => nameServerRequests[name].code),
 );
 
-/** The addresses that the client of `connection` gets; undefined: those of the brokers. */
+/** The addresses for the client of `connection`; undefined if it gets the brokers' own addresses. */
 export function findExternalAddresses(
   { config }: NameServerParts,
   connection: ServerConnection,
@@ -36,8 +36,8 @@ export function findExternalAddresses(
 }
 
 /**
- * The groups that have an external address, each with only that one. It has the lowest id of the
- * group, so clients see whether there is a master.
+ * The groups that have an external address, each with only that address. The address gets the lowest id
+ * of the group, so clients see whether there is a master.
  */
 export function externalGroups(
   groups: Iterable<BrokerGroup>,

@@ -1,10 +1,11 @@
 /**
  * Sends a client to its next name server after it has got an answer that may be outdated. A standby
- * without its link knows of no failover and no new topic at the primary. A client of RocketMQ stays with a
- * name server as long as its connection lasts, so that is closed when the client has stopped asking.
+ * without its link knows of no failover and no new topic at the primary. A RocketMQ client stays with a
+ * name server while its connection lasts, so the connection is closed when the client has stopped
+ * asking.
  *
- * A client that comes back has found no better name server, and each dead one costs it a lookup. So it
- * may stay. Clients are told apart by their host. When the table of hosts is full, further ones stay.
+ * A client that comes back has found no better name server, and each dead one costs it a lookup. So the
+ * client may stay. Clients are told apart by host. When the table of hosts is full, new hosts may stay.
  */
 import type { ServerConnection } from '../remoting/mod.ts';
 import { hasAny, type Timer } from '../runtime/mod.ts';

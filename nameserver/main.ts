@@ -40,15 +40,15 @@ export interface NameServerOptions {
 }
 
 export interface NameServer extends AsyncDisposable {
-  /** The address it listens on, with the actual port. */
+  /** The address that the name server listens on, with the actual port. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** Whether it answers requests for routes. */
+  /** Whether the name server answers requests for routes. */
   ready(): boolean;
   close(): Promise<void>;
 }
 
-/** Resolves once it listens. Rejects with a `NetworkError`, or if its files cannot be read. */
+/** Resolves once the server listens. Rejects with a `NetworkError`, or if its files cannot be read. */
 export async function startNameServer(
   machine: Runtime,
   config: NameServerConfig,

@@ -7,7 +7,7 @@ import type { ExternalAddresses } from './external-addresses.ts';
 import { externalGroups } from './external-port.ts';
 import { MASTER_ID, minId, type Routes } from './routes.ts';
 
-/** Slaves are never shown as masters of these topics, by which brokers synchronise their groups. */
+/** Brokers synchronise their groups through these topics, so their routes never show a slave as master. */
 const MEMBER_TOPIC_PREFIX = 'rmq_sys_SYNC_BROKER_MEMBER_';
 
 export interface RouteAnswer {

@@ -96,7 +96,7 @@ export function routeHandlers(
   };
 }
 
-/** Whole lists are made once for each state of the routes, and their answers take turns. */
+/** Builds each list once for each state of the routes. The answers are spread over several turns. */
 function sharedLists({ clock, routes }: NameServerParts) {
   const queue = new TurnQueue<{ body: Buffer }>(
     clock,

@@ -48,9 +48,9 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly dataVersion: DataVersion;
   /** True if the broker says that it has more topics. */
   readonly isPart: boolean | undefined;
-  /** With commas. */
+  /** Topic names, separated by commas. */
   readonly deletedTopics?: string | undefined;
-  /** These five are as in `REGISTER_BROKER`. */
+  /** These five fields mean the same as in `REGISTER_BROKER`. */
   readonly siteName?: string | undefined;
   readonly primaryAddr?: string | undefined;
   readonly isPrimaryGuessed?: boolean | undefined;
@@ -229,7 +229,7 @@ export class Routes {
     });
   }
 
-  /** Whether another address has the id with a newer state, which an older one must not replace. */
+  /** Whether another address has the id with a newer state, which an older state must not replace. */
   #isStale(
     group: BrokerGroup | undefined,
     { cluster, brokerId, brokerAddr, dataVersion }: BrokerRegistration,
@@ -241,8 +241,8 @@ export class Routes {
   }
 
   /**
-   * The brokers of two sites have the same ids, so a group has those of one. Only a master replaces
-   * them. Returns the name of their site if they stay.
+   * The brokers of two sites have the same ids, so a group holds the brokers of one site only. Only a
+   * master of the other site replaces them. Returns the name of their site if they stay.
    */
   #keepOneSite(
     group: BrokerGroup | undefined,
@@ -264,7 +264,7 @@ export class Routes {
     if (brokerId === MASTER_ID) delete group.primary;
     else if (address && !this.#isStale(group, { ...registration, brokerId: MASTER_ID })) {
       group.primary = { address, epoch, isGuessed: registration.isPrimaryGuessed === true };
-      // A former master leaves the address of the group to its successor, but there is none here.
+      // A former master's address normally stays until a successor replaces it, but this site has none.
       this.live.remove(cluster, group.addresses.get(MASTER_ID) ?? '');
       group.addresses.delete(MASTER_ID);
     }
@@ -313,7 +313,7 @@ export class Routes {
   }
 
   #isNewVersion({ cluster, brokerAddr, dataVersion, primaryAddr }: BrokerRegistration): boolean {
-    // It may have sent this version as an ordinary slave, whose topics are ignored.
+    // The broker may have sent this version as an ordinary slave, whose topics are ignored.
     if (primaryAddr !== undefined) return true;
     const before = this.live.find(cluster, brokerAddr)?.dataVersion;
     return before === undefined || !isSameVersion(before, dataVersion);
@@ -417,7 +417,7 @@ function assignId({ addresses }: BrokerGroup, { brokerAddr, brokerId }: BrokerId
   return isFree;
 }
 
-/** Only a broker that decides the routes of its group speaks about the other site. */
+/** Only a broker that decides the routes of its group may report on the other site. */
 function noteSites(group: BrokerGroup, registration: BrokerRegistration): void {
   const { brokerId, otherSiteAddr, otherSiteGroups = '', primaryAddr, siteName } = registration;
   group.siteName ??= siteName;

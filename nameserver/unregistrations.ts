@@ -33,7 +33,7 @@ export class Unregistrations {
     return true;
   }
 
-  /** Call it before a registration, which an earlier removal of its address must not undo. */
+  /** Call it before a registration, so that an earlier removal of the address cannot undo that. */
   flush(): void {
     const brokers = this.#waiting;
     if (brokers.length === 0) return;

@@ -18,7 +18,7 @@ import {
   tlsOptions,
 } from '../config/mod.ts';
 
-/** What brokers take over from their container. */
+/** The options that brokers inherit from their container. */
 const ofBrokers = {
   ...nameServerOptions,
   enableRemoteEscape: flag({
@@ -35,7 +35,7 @@ export const INHERITED_KEYS: readonly string[] = [
   'metricsLabel',
 ];
 
-/** Brokers take these even if nobody has set them, because their default differs in a container. */
+/** Brokers inherit these options even if they are not set, because the default differs in a container. */
 export const OWN_DEFAULTS: readonly string[] = ['enableRemoteEscape'];
 
 const containerOptions = {

@@ -7,7 +7,7 @@ import { type ContainerConfig, containerSchema } from './config.ts';
 import { formatIdentity } from './hosted-broker.ts';
 import type { Members } from './members.ts';
 
-/** Requests can never change these, whatever `configBlackList` says. */
+/** Requests can never change these options, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'brokerConfigPaths', 'rocketmqHome'];
 
 export interface HandlerParts {
@@ -58,7 +58,7 @@ export function containerHandlers(parts: HandlerParts): Handlers<typeof containe
   };
 }
 
-/** Otherwise anybody could stop a closed broker, or open it by the settings that it takes over. */
+/** Otherwise anybody could stop a broker that requires signatures, or change settings that it inherits. */
 function requireNoWayAround({ config, members }: HandlerParts): void {
   const closed = members.all.find(({ facts }) => facts.needsSignatures);
   if (config.authenticationEnabled || closed === undefined) return;

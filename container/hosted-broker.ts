@@ -3,7 +3,7 @@
  * each has a thread (`cli/container/`), in tests it may be a fake.
  */
 
-/** What `mqadmin removeBroker` calls a broker. */
+/** How `mqadmin removeBroker` identifies a broker. */
 export interface BrokerIdentity {
   readonly clusterName: string;
   readonly brokerName: string;
@@ -19,7 +19,7 @@ export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedB
 /** What the file of a broker says. */
 export interface BrokerFacts {
   readonly identity: BrokerIdentity;
-  /** A store cannot lock them on a full disk. */
+  /** A store cannot lock these folders on a full disk. */
   readonly logFolders: readonly string[];
   readonly needsSignatures: boolean;
 }
@@ -27,22 +27,22 @@ export interface BrokerFacts {
 export interface HostedBroker {
   readonly facts: BrokerFacts;
   /**
-   * Resolves when its ports and its store are free again: with the error if it has failed, and
-   * without after `close`.
+   * Resolves when the broker's ports and store are free again: with the error if the broker has failed,
+   * and with undefined after `close`.
    */
   readonly ended: Promise<Error | undefined>;
-  /** Resolves when it listens. It may use one of `parts` equal parts of memory and open files. */
+  /** Resolves when the broker listens. It may use 1/`parts` of the memory and of the open files. */
   start(parts: number): Promise<void>;
   ready(): boolean;
   /** A number that grows several times a second after the start, unless the broker is blocked. */
   beats(): number;
   /** Applies settings of the container that have changed. */
   inherit(changes: Inherited): void;
-  /** Its metrics in the text format; empty if it does not answer in time. */
+  /** The broker's metrics in the text format; empty if the broker does not answer in time. */
   printMetrics(): Promise<string>;
-  /** Stops it cleanly, and resolves like `ended`. */
+  /** Stops the broker cleanly, and resolves like `ended`. */
   close(): Promise<Error | undefined>;
-  /** Ends it as a failure would. A call to the system that it waits for must return first. */
+  /** Ends the broker as a failure would. A system call that is under way must return first. */
   abort(reason: Error): void;
 }
 

@@ -25,13 +25,13 @@ import { type ContainerMeter, containerMeter } from './metrics.ts';
 export interface ContainerOptions {
   /** The properties file of the container. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
-  /** Names of the options that were set explicitly. Brokers take over these and `OWN_DEFAULTS`. */
+  /** Names of the options that were set explicitly. Brokers inherit these and `OWN_DEFAULTS`. */
   readonly given: ReadonlySet<string>;
   readonly openBroker: OpenBroker;
 }
 
 export interface Container extends AsyncDisposable {
-  /** The address it listens on, with the actual port. */
+  /** The address that the container listens on, with the actual port. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
   /** Whether all its brokers serve. */
@@ -41,7 +41,7 @@ export interface Container extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Resolves when it and its brokers listen. Rejects with the error of a broker that cannot start. */
+/** Resolves when the container and its brokers listen. Rejects if a broker cannot start. */
 export async function startContainer(
   machine: Runtime,
   config: ContainerConfig,

@@ -21,7 +21,7 @@ const STOP_MS = 60_000;
 export interface MemberParts {
   readonly clock: Clock;
   readonly log: Log;
-  /** Reads its file again. */
+  /** Reads the broker's file again. */
   readonly open: () => Promise<HostedBroker>;
   /** The number of brokers that share the machine. */
   readonly parts: () => number;
@@ -30,10 +30,10 @@ export interface MemberParts {
 
 export class Member {
   readonly name: string;
-  /** Of its last start. */
+  /** The facts of the broker's last start. */
   facts: BrokerFacts;
   readonly #parts: MemberParts;
-  /** Undefined from a failure until its file has been read again. */
+  /** Undefined after a failure, until the broker's file has been read again. */
   #broker: HostedBroker | undefined;
   #pauseMs = PAUSE_MS_MIN;
   #pause: Timer | undefined;
@@ -47,7 +47,7 @@ export class Member {
     this.#broker = broker;
   }
 
-  /** Rejects if the broker cannot start. After such a first start there is no other. */
+  /** Rejects if the broker cannot start. A failed first start is not retried. */
   async start(): Promise<void> {
     const broker = this.#broker;
     if (broker === undefined) return;
@@ -75,8 +75,8 @@ export class Member {
   }
 
   /**
-   * Resolves when its ports and its store are free, or after `STOP_MS`; with the error if the stop
-   * was not clean.
+   * Resolves when the broker's ports and store are free, or after `STOP_MS`. The result is the error if
+   * the stop was not clean.
    */
   async close(): Promise<Error | undefined> {
     this.#isClosed = true;

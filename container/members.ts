@@ -142,7 +142,7 @@ export class Members {
   }
 }
 
-/** Waits for all, so that nothing is still under way when the first error is thrown. */
+/** Waits for all steps, so that nothing is still under way when the first error is thrown. */
 async function requireAll(steps: readonly Promise<void>[]): Promise<void> {
   for (const step of await Promise.allSettled(steps)) {
     if (step.status === 'rejected') throw step.reason;

@@ -107,6 +107,14 @@ bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about 
 	@test -f dist/client.js || npm run build
 	@PEER_QUICK_START=yes npm run bench -- --size smoke
 
+website/$(STAMP): website/package-lock.json
+	@npm ci --prefix website --ignore-scripts
+	@touch $@
+
+.PHONY: docs
+docs: $(STAMP) website/$(STAMP) ## website/dist, the documentation site, with its links checked (ARGS=--serve)
+	@npm run -s docs -- $(ARGS)
+
 image: $(STAMP) ## dist/image.tar, the image of all roles, without registry or container engine
 	@npm run image
 

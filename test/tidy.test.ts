@@ -27,6 +27,7 @@ const rules: readonly [string, tidy.Rule][] = [
   ['tests run', tidy.wholeTests],
   ['tests have addresses of their own', tidy.addresses],
   ['links lead somewhere', tidy.links],
+  ['pages are listed', tidy.listedPages],
   ['paths in documents exist', tidy.paths],
   ['there is one version', tidy.versions],
   ['no machine is mentioned', tidy.noMachine(root)],
@@ -179,6 +180,16 @@ describe('each check can fail:', () => {
         ...file('B.md', '# One\n\n<a id="former"></a>\n'),
       ],
       'docs/a.md:1 links to ../B.md#two, which is not there',
+    ],
+    [
+      'a page that is not listed',
+      tidy.listedPages,
+      [
+        ...file('docs/README.md', '[a](guides/a.md)'),
+        ...file('docs/guides/a.md'),
+        ...file('docs/guides/b.md'),
+      ],
+      'docs/guides/b.md is not listed in docs/README.md',
     ],
     [
       'a source that has moved',

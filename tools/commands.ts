@@ -34,7 +34,9 @@ function described({ description, argChoices, defaultValue, mandatory }: Option)
     argChoices === undefined ? '' : `one of ${argChoices.join(', ')}`,
     typeof defaultValue === 'string' ? `default ${defaultValue}` : '',
   ].filter((part) => part !== '');
-  return `${description}${more.length === 0 ? '' : ` (${more.join('; ')})`}`;
+  // Markdown would take a placeholder such as <files> for a tag, and hide it.
+  const text = description.replaceAll('<', '\\<');
+  return `${text}${more.length === 0 ? '' : ` (${more.join('; ')})`}`;
 }
 
 function sentence(text: string): string {

@@ -1,27 +1,32 @@
 /** Rules about documents: their links and paths must exist, and they must agree about versions. */
 import { posix } from 'node:path';
-import { anchorOf } from '../markdown.ts';
+import { anchorOf, linksOf } from '../markdown.ts';
 import { eachFile, place, type Rule } from './rule.ts';
 
 /** Checks links between files of the repository and to their headings, but not links to the web. */
 export const links: Rule = (files) => {
   const texts = new Map(files.map(({ path, text }) => [path, text]));
   const folders = new Set(files.flatMap(({ path }) => foldersAbove(path)));
-  return eachFile('.md', ({ path, text }) => {
-    const found = text.matchAll(/(?<!`)\[[^\]\n]*\]\(([^)\s]+)\)/g);
-    return [...found].flatMap((match) => {
-      const link = match[1] ?? '';
-      if (/^[a-z]+:/.test(link)) return [];
-      const [file = '', heading] = link.split('#');
-      const target = file === '' ? path : posix.join(posix.dirname(path), file).replace(/\/$/, '');
+  return eachFile('.md', ({ path, text }) =>
+    linksOf({ path, text }).flatMap(({ link, linkIndex, target, anchor }) => {
       const page = texts.get(target);
       const dead =
         page === undefined
           ? !folders.has(target)
-          : heading !== undefined && !anchors(page).includes(heading);
-      return dead ? [`${place(path, text, match.index)} links to ${link}, which is not there`] : [];
-    });
-  })(files);
+          : anchor !== undefined && !anchors(page).includes(anchor);
+      return dead ? [`${place(path, text, linkIndex)} links to ${link}, which is not there`] : [];
+    }),
+  )(files);
+};
+
+/** The sidebar of the site is made from `docs/README.md`, so a page that it lacks is hard to find. */
+export const listedPages: Rule = (files) => {
+  const lists = files.filter(({ path }) => path === 'docs/README.md');
+  const listed = new Set(lists.flatMap(linksOf).map(({ target }) => target));
+  return files
+    .filter(({ path }) => /^docs\/(?:guides|concepts|reference|internals)\/.*\.md$/.test(path))
+    .filter(({ path }) => !listed.has(path))
+    .map(({ path }) => `${path} is not listed in docs/README.md`);
 };
 
 /**

@@ -8,6 +8,7 @@ const areas = new Set([
   ...layers.flat(),
   ...beside,
   'docs',
+  'website',
   'examples',
   'charts',
   'crds',
@@ -45,7 +46,7 @@ export function noMachine(here: string): Rule {
         file,
         /\/home\/(?!(?:mq|user|gantry|rocketmq|namesrv|broker)\b)[a-z]\w*\/|\/Users\/\w+\/|(?<![\w.])\/wor[k]\//g,
       ),
-      ...(file.path === 'package-lock.json' || file.path === '.npmrc'
+      ...(/(?:^|\/)(?:package-lock\.json|\.npmrc)$/.test(file.path)
         ? mentions(
             file,
             /https?:\/\/(?!registry\.npmjs\.org\/|github\.com\/|opencollective\.com\/|[\w.]*(?:tidelift|paypal|patreon|liberapay)\.)[\w.:-]+/g,

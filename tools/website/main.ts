@@ -1,0 +1,73 @@
+/**
+ * `make docs`: builds the documentation site into `website/dist/`, and checks its links. `--base`
+ * names the path at which the site will be served, and `--serve` shows it on this machine.
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import type { Source } from '../architecture.ts';
+import { readTree, root } from '../tree.ts';
+import { findProblems } from './check.ts';
+import { sidebarOf } from './navigation.ts';
+import { isAsset, pagesOf } from './pages.ts';
+import { serveSite } from './serve.ts';
+
+const PORT = 4173;
+const website = join(root, 'website');
+const [input, output] = [join(website, 'pages'), join(website, 'dist')];
+
+const { values } = parseArgs({
+  options: { base: { type: 'string', default: '/' }, serve: { type: 'boolean' } },
+});
+const base = `/${values.base}/`.replaceAll(/\/+/g, '/');
+const tree = readTree();
+
+writeInput();
+const generator = join(website, 'node_modules/vitepress/bin/vitepress.js');
+const command = [generator, 'build', website, '--base', base];
+if (spawnSync(process.execPath, command, { stdio: 'inherit' }).status !== 0) process.exit(1);
+copyAssets();
+
+const site = readOutput();
+const problems = findProblems(site, base);
+for (const problem of problems) console.error(problem);
+if (problems.length > 0) process.exit(1);
+const pageCount = site.filter(({ path }) => path.endsWith('.html')).length;
+console.log(`website/dist has ${pageCount} pages; all links and anchors are checked`);
+
+if (values.serve === true) {
+  await serveSite(output, base, PORT);
+  console.log(`Open http://127.0.0.1:${PORT}${base}; Ctrl-C stops the server`);
+}
+
+function writeInput(): void {
+  const files = new Map(tree.map(({ path, text }) => [path, text]));
+  const sidebar = (path: string) => sidebarOf({ path, text: files.get(path) ?? '' }, files);
+  // The last section of the Chinese README lists the pages for its readers.
+  const sidebars = {
+    english: sidebar('docs/README.md'),
+    chinese: sidebar('README.zh-CN.md').at(-1)?.items,
+  };
+  const navigation = { path: 'sidebars.json', text: JSON.stringify(sidebars) };
+  rmSync(input, { recursive: true, force: true });
+  for (const { path, text } of [...pagesOf(tree), navigation]) {
+    mkdirSync(dirname(join(input, path)), { recursive: true });
+    writeFileSync(join(input, path), text);
+  }
+}
+
+function copyAssets(): void {
+  for (const { path } of tree) if (isAsset(path)) cpSync(join(root, path), join(output, path));
+  const mermaid = join(website, 'node_modules/@mermaid-js/tiny');
+  for (const name of ['dist/mermaid.tiny.js', 'LICENSE', 'THIRD_PARTY_NOTICES']) {
+    cpSync(join(mermaid, name), join(output, 'mermaid', name));
+  }
+}
+
+function readOutput(): Source[] {
+  return globSync('**/*.*', { cwd: output }).map((path) => ({
+    path,
+    text: /\.(?:html|css)$/.test(path) ? readFileSync(join(output, path), 'utf8') : '',
+  }));
+}

@@ -68,6 +68,7 @@ const leftOut = byForm({
     'store/{durability,long-run,appending/record-copier,checkpoint/write-behind}.test.ts',
     'store/repair/{index-build,log-repair}.test.ts',
     'test/{closed-*,internal-records,quotas,searches-and-lists,survey,without-server-user}.test.ts',
+    'test/browser/website.test.ts',
     'test/integration/!(ali-ons|launcher|leftovers).test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',
     'test/kubernetes/with-api-server/add-ons.test.ts',
@@ -79,6 +80,7 @@ const leftOut = byForm({
   ],
   gate: [
     'operator/site-changes.test.ts',
+    'test/browser/website.test.ts',
     'test/integration/keycloak.test.ts',
     'test/packages/release.test.ts',
     'test/java/{moving/*,both-ways/rocksdb,both-ways/light-guard,rolling-update,tiered-storage}.test.ts',

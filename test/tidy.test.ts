@@ -29,6 +29,7 @@ const rules: readonly [string, tidy.Rule][] = [
   ['links lead somewhere', tidy.links],
   ['pages are listed', tidy.listedPages],
   ['paths in documents exist', tidy.paths],
+  ['translations have the code of their originals', tidy.translations],
   ['there is one version', tidy.versions],
   ['no machine is mentioned', tidy.noMachine(root)],
 ];
@@ -215,6 +216,27 @@ describe('each check can fail:', () => {
         ...file('a.md', '`store/log/`, `example.io/paused`, `config/topics.json`, `store/old/`'),
       ],
       'a.md:1 names store/old/, which is not there',
+    ],
+    [
+      'a stale command in a translation',
+      tidy.translations,
+      [
+        ...file('docs/a.md', '```sh\nup  # start\n```\n```sh\ncurl http://new\n```'),
+        ...file('docs/zh-CN/a.md', '```sh\nup # 启动\n```\n```sh\ncurl http://old\n```'),
+      ],
+      'Code block 2 of docs/zh-CN/a.md differs from docs/a.md',
+    ],
+    [
+      'a command that a translation lacks',
+      tidy.translations,
+      [...file('docs/a.md', '```sh\nup\n```'), ...file('docs/zh-CN/a.md', '')],
+      'Code block 1 of docs/zh-CN/a.md differs from docs/a.md',
+    ],
+    [
+      'a translation without an original',
+      tidy.translations,
+      file('docs/zh-CN/a.md'),
+      'docs/zh-CN/a.md translates docs/a.md, which is not there',
     ],
     [
       'two versions',

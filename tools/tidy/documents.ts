@@ -1,6 +1,6 @@
 /** Rules about documents: their links and paths must exist, and they must agree about versions. */
 import { posix } from 'node:path';
-import { anchorOf, linksOf } from '../markdown.ts';
+import { anchorOf, CHINESE, linksOf } from '../markdown.ts';
 import { eachFile, place, type Rule } from './rule.ts';
 
 /** Checks links between files of the repository and to their headings, but not links to the web. */
@@ -50,6 +50,20 @@ export const paths: Rule = (files) => {
   )(files);
 };
 
+/** A Chinese page has the code blocks of its original, so that its commands cannot become stale. */
+export const translations: Rule = (files) =>
+  files
+    .filter(({ path }) => path.startsWith(CHINESE))
+    .flatMap(({ path, text }) => {
+      const originalPath = path.replace(CHINESE, 'docs/');
+      const original = files.find((file) => file.path === originalPath);
+      if (original === undefined) return [`${path} translates ${originalPath}, which is not there`];
+      const [found, expected] = [codeBlocks(text), codeBlocks(original.text)];
+      const longer = found.length > expected.length ? found : expected;
+      const index = longer.findIndex((_, at) => found[at] !== expected[at]);
+      return index < 0 ? [] : [`Code block ${index + 1} of ${path} differs from ${originalPath}`];
+    });
+
 /** The version must be the same everywhere. */
 export const versions: Rule = (files) => {
   const read = (path: string, form: RegExp): (readonly [string, string])[] => {
@@ -75,6 +89,13 @@ const NO_FILE = /^(?:config|index)\/|NAME/;
 function pathPattern(name: string): RegExp {
   const pattern = name.replace(/\/$/, '').replaceAll('.', '\\.').replaceAll('*', '[^/\\n]*');
   return new RegExp(`(?:^|/)${pattern}$`, 'm');
+}
+
+/** Without what is translated: comments and diagrams. */
+function codeBlocks(page: string): string[] {
+  return Array.from(page.matchAll(/^ *```(\w*)\n(.*?)^ *```/gms), ([block, language]) =>
+    language === 'mermaid' ? language : block.replaceAll(/(?:^| +)(?:#|\/\/) .*/gm, ''),
+  );
 }
 
 function foldersAbove(path: string): string[] {

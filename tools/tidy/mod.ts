@@ -1,6 +1,6 @@
 export { bags } from './bags.ts';
 export { circles } from './circles.ts';
-export { links, listedPages, paths, versions } from './documents.ts';
+export { links, listedPages, paths, translations, versions } from './documents.ts';
 export { noMachine, subjects } from './repository.ts';
 export type { Rule } from './rule.ts';
 export {

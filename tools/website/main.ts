@@ -24,10 +24,13 @@ const base = `/${values.base}/`.replaceAll(/\/+/g, '/');
 const tree = readTree();
 
 writeInput();
+copyAssets(input);
 const generator = join(website, 'node_modules/vitepress/bin/vitepress.js');
 const command = [generator, 'build', website, '--base', base];
 if (spawnSync(process.execPath, command, { stdio: 'inherit' }).status !== 0) process.exit(1);
-copyAssets();
+// The generator takes only the pictures that pages show, not the files that they link to.
+copyAssets(output);
+copyMermaid();
 
 const site = readOutput();
 const problems = findProblems(site, base);
@@ -57,8 +60,11 @@ function writeInput(): void {
   }
 }
 
-function copyAssets(): void {
-  for (const { path } of tree) if (isAsset(path)) cpSync(join(root, path), join(output, path));
+function copyAssets(folder: string): void {
+  for (const { path } of tree) if (isAsset(path)) cpSync(join(root, path), join(folder, path));
+}
+
+function copyMermaid(): void {
   const mermaid = join(website, 'node_modules/@mermaid-js/tiny');
   for (const name of ['dist/mermaid.tiny.js', 'LICENSE', 'THIRD_PARTY_NOTICES']) {
     cpSync(join(mermaid, name), join(output, 'mermaid', name));

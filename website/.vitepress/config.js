@@ -1,11 +1,7 @@
 /** The settings of VitePress. `tools/website/main.ts` writes the pages and sidebars that it reads. */
+import { anchorOf, CHINESE } from '../../tools/markdown.ts';
+import { wordsOf } from '../../tools/website/words.ts';
 import sidebars from '../pages/sidebars.json';
-
-// The bundler of VitePress warns about the `target` of the root's tsconfig.json. So Node loads
-// these files, and this folder has an empty jsconfig.json.
-const loadTool = (path) => import(new URL(`../../tools/${path}`, import.meta.url).href);
-const { anchorOf, CHINESE } = await loadTool('markdown.ts');
-const { wordsOf } = await loadTool('website/words.ts');
 
 const chineseLocale = CHINESE.slice(0, -1);
 
@@ -88,8 +84,6 @@ export default {
       },
     },
   },
-  // Pictures are copied to their own paths, not bundled.
-  vue: { template: { transformAssetUrls: false } },
   // The search index is large, but is loaded only for a search.
   vite: { build: { chunkSizeWarningLimit: 4000, reportCompressedSize: false } },
 };

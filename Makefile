@@ -108,7 +108,7 @@ bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about 
 	@PEER_QUICK_START=yes npm run bench -- --size smoke
 
 website/$(STAMP): website/package-lock.json
-	@npm ci --prefix website --ignore-scripts
+	@npm ci --prefix website --ignore-scripts --no-audit --no-fund
 	@touch $@
 
 .PHONY: docs

@@ -14,6 +14,14 @@ import { isAsset, pagesOf } from './pages.ts';
 import { serveSite } from './serve.ts';
 
 const PORT = 4173;
+/**
+ * The generator writes temporary files beside its settings. So the settings that it finds are in a
+ * folder that Git ignores, where checks of the tree that run at the same time do not look.
+ */
+const SETTINGS: readonly Source[] = [
+  { path: '.vitepress/config.js', text: "export { default } from '../../config.js';" },
+  { path: '.vitepress/theme/index.js', text: "export { default } from '../../../theme.js';" },
+];
 const website = join(root, 'website');
 const [input, output] = [join(website, 'pages'), join(website, 'dist')];
 
@@ -26,7 +34,7 @@ const tree = readTree();
 writeInput();
 copyAssets(input);
 const generator = join(website, 'node_modules/vitepress/bin/vitepress.js');
-const command = [generator, 'build', website, '--base', base];
+const command = [generator, 'build', input, '--base', base];
 if (spawnSync(process.execPath, command, { stdio: 'inherit' }).status !== 0) process.exit(1);
 // The generator takes only the pictures that pages show, not the files that they link to.
 copyAssets(output);
@@ -54,7 +62,7 @@ function writeInput(): void {
   };
   const navigation = { path: 'sidebars.json', text: JSON.stringify(sidebars) };
   rmSync(input, { recursive: true, force: true });
-  for (const { path, text } of [...pagesOf(tree), navigation]) {
+  for (const { path, text } of [...pagesOf(tree), navigation, ...SETTINGS]) {
     mkdirSync(dirname(join(input, path)), { recursive: true });
     writeFileSync(join(input, path), text);
   }

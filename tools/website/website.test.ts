@@ -91,5 +91,7 @@ describe('the check of the built site', () => {
 });
 
 test('the search splits Chinese into pairs of characters, also next to other words', () => {
-  expect(wordsOf('Broker主从切换，`flush: Sync`').join(' ')).toBe('Broker 主从 从切 切换 换 flush Sync');
+  expect(wordsOf('Broker主从切换，`flush: Sync`').join(' ')).toBe(
+    'Broker 主从 从切 切换 换 flush Sync',
+  );
 });

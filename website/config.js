@@ -1,7 +1,7 @@
 /** The settings of VitePress. `tools/website/main.ts` writes the pages and sidebars that it reads. */
-import { anchorOf, CHINESE } from '../../tools/markdown.ts';
-import { wordsOf } from '../../tools/website/words.ts';
-import sidebars from '../pages/sidebars.json';
+import { anchorOf, CHINESE } from '../tools/markdown.ts';
+import { wordsOf } from '../tools/website/words.ts';
+import sidebars from './pages/sidebars.json';
 
 const chineseLocale = CHINESE.slice(0, -1);
 
@@ -55,9 +55,7 @@ function keepDiagrams(markdown) {
 
 export default {
   title: 'Gantry',
-  srcDir: 'pages',
-  outDir: 'dist',
-  cacheDir: 'node_modules/.cache',
+  outDir: '../dist',
   // Otherwise each page has a copy of the sidebars as data.
   metaChunk: true,
   // `tools/website/check.ts` checks links, and their anchors too.

@@ -72,8 +72,7 @@ function folderPage(
   shown: ReadonlySet<string>,
 ): string {
   const inside = [...files.keys()].filter((path) => path.startsWith(`${folder}/`));
-  if (inside.length === 0)
-    throw new Error(`Cannot show ${folder}: a link names it, but it is gone`);
+  if (inside.length === 0) throw new Error(`Cannot show ${folder}, which is not there`);
   const names = new Set(inside.map((path) => path.slice(folder.length + 1).split('/', 1)[0] ?? ''));
   const entries = [...names].map((name) => {
     const path = `${folder}/${name}`;

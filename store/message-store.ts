@@ -325,16 +325,14 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /**
    * Like `removeTopic`, if no record of the log says so. Recovery would bring back the messages
-   * after the checkpoint, so the next one is made at once.
+   * after the checkpoint, and rebuild the queues that its extents name. So a checkpoint follows at once.
    */
   removeTopicDurably(name: string): void {
     changeState(() => {
-      const { checkpointEnd } = this;
-      const isRecent = (queue: ConsumeQueue): boolean =>
-        queue.nextOffset > queue.maxOffset || queue.lastRecord >= checkpointEnd;
-      if (this.topic(name).openQueues().some(isRecent)) {
-        this.#writeBehind.requestCheckpoint(this.appendedEnd);
-      }
+      const isUsed = (queue: ConsumeQueue): boolean => queue.nextOffset > 0;
+      const hasMessages =
+        this.parts.extents.queuesOf(name).length > 0 || this.topic(name).openQueues().some(isUsed);
+      if (hasMessages) this.#writeBehind.requestCheckpoint(this.appendedEnd);
       this.removeTopic(name);
     });
   }

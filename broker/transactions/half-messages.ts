@@ -53,7 +53,7 @@ interface Operation {
 }
 
 /** How far both topics are done. */
-interface Progress {
+export interface Progress {
   readonly half: number;
   readonly operation: number;
 }

@@ -50,6 +50,7 @@ import {
   HalfMessages,
   keyOf,
   OPERATION_PROPERTIES,
+  type Progress,
   topicOf,
 } from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
@@ -65,9 +66,11 @@ export interface TransactionParts {
   readonly store: Pick<
     MessageStore,
     | 'observe'
+    | 'appendedEnd'
     | 'awaitsRepair'
     | 'expiry'
     | 'findRecord'
+    | 'flushedEnd'
     | 'isMessage'
     | 'queuesOf'
     | 'rawLog'
@@ -116,6 +119,8 @@ export class Transactions implements LogTable {
   /** Whether the progress may have moved, and whether an earlier one waits until it is safe. */
   #hasMoved = false;
   #isSaving = false;
+  /** Safe progress that waits for a flush. Otherwise a power cut could keep it and lose its commits. */
+  #unflushed: { readonly progress: Progress; readonly logEnd: number } | undefined;
   /** Kept after its note is added, because the log may lose that. */
   #unnoted: UnnotedCommit | undefined;
   /** The queue offset after the last half message that may be a copy of an earlier one. */
@@ -171,6 +176,7 @@ export class Transactions implements LogTable {
 
   stop(): void {
     this.#isRunning = false;
+    this.#unflushed = undefined;
     this.#rounds.stop();
   }
 
@@ -178,20 +184,31 @@ export class Transactions implements LogTable {
   write(): Written {
     if (!this.#isRunning) return 'all';
     if (this.#mustNote) this.#mustNote = !this.#catchUp() && !this.#noteUnread();
-    if (!this.#hasMoved || this.#isSaving || !this.#halves.reader.isCurrent) return 'all';
+    const isWaiting = this.#isSaving || !this.#saveFlushedProgress();
+    if (isWaiting || !this.#hasMoved || !this.#halves.reader.isCurrent) return 'all';
     const progress = this.#halves.takeProgress();
     this.#hasMoved = false;
     if (this.#halves.isSaved(progress)) return 'all';
     this.#isSaving = true;
+    const logEnd = this.#parts.store.appendedEnd;
     this.#answers.tell({
       onSafety: (safety) => {
         this.#isSaving = false;
         // A slave that is always late must not hold the retention up.
-        if (!(safety instanceof Failure) && this.#isRunning) this.#halves.saveProgress(progress);
-        if (this.#hasMoved) this.#parts.schedule();
+        if (!(safety instanceof Failure) && this.#isRunning) this.#unflushed = { progress, logEnd };
+        if (this.#saveFlushedProgress() && this.#hasMoved) this.#parts.schedule();
       },
     });
     return 'all';
+  }
+
+  /** Returns false while progress still waits. The end of each flush starts a turn. */
+  #saveFlushedProgress(): boolean {
+    if (this.#unflushed === undefined) return true;
+    if (this.#parts.store.flushedEnd < this.#unflushed.logEnd) return false;
+    this.#halves.saveProgress(this.#unflushed.progress);
+    this.#unflushed = undefined;
+    return true;
   }
 
   /** On a slave: the open half messages, oldest first. Undefined while ended ones may seem open. */

@@ -95,6 +95,8 @@ export class WriteBehind {
   /** Rounds follow each other without a pause until a synced checkpoint has this log offset. */
   #wantedEnd = 0;
   #syncedEnd: number;
+  /** Counts of requests: all, those made before the current round, and those before the last whole round. */
+  readonly #requests = { made: 0, begun: 0, served: 0 };
   /** Whether a round waits for the disk, which then calls back. */
   #isSyncing = false;
   #isStopped = false;
@@ -122,15 +124,17 @@ export class WriteBehind {
     }
   }
 
-  /** Makes a checkpoint at `logOffset` or later as soon as possible. */
+  /** Makes a new checkpoint at `logOffset` or later as soon as possible, also without new messages. */
   requestCheckpoint(logOffset: number): void {
     this.#wantedEnd = logOffset;
+    this.#requests.made++;
     if (this.#isSyncing) return;
     this.#timer?.cancel();
     this.#arm(SLICE_DELAY_MS);
   }
 
   get isCheckpointRequested(): boolean {
+    if (this.#requests.served < this.#requests.made) return true;
     // The log may have been cut meanwhile.
     return Math.max(0, this.#syncedEnd) < Math.min(this.#wantedEnd, this.#parts.log.appendedEnd);
   }
@@ -179,6 +183,7 @@ export class WriteBehind {
     this.#save({ ...mark, logOffset: dispatch.end });
     syncOrEnd(() => checkpoint.syncNow());
     this.#syncedEnd = this.#durable;
+    this.#requests.served = this.#requests.made;
   }
 
   /**
@@ -212,7 +217,7 @@ export class WriteBehind {
   }
 
   #step(): void {
-    const { dispatch, index, guard } = this.#parts;
+    const { index, guard } = this.#parts;
     if (index?.catchUp() === false) {
       this.#arm(guard.hasRoom ? SLICE_DELAY_MS : RETRY_DELAY_MS);
       return;
@@ -222,13 +227,20 @@ export class WriteBehind {
     if (this.#pass.length > 0) this.#arm(SLICE_DELAY_MS);
     else if (this.#isInPass) this.#arm(POLL_DELAY_MS);
     else if (this.#round !== undefined) this.#continueRound(this.#round);
-    else if (dispatch.end !== this.#durable) this.#arm(WRITE_DELAY_MS);
+    else if (this.#hasWork) this.#arm(WRITE_DELAY_MS);
+  }
+
+  get #hasWork(): boolean {
+    const { made, served } = this.#requests;
+    return this.#parts.dispatch.end !== this.#durable || served < made;
   }
 
   #beginDueWork(): void {
     const beginsRound = this.#isRoundDue;
     if (beginsRound || this.#parts.clock.monotonicMs() >= this.#nextPassMs) this.#beginPass();
-    if (beginsRound) this.#round = takeSnapshot(this.#parts);
+    if (!beginsRound) return;
+    this.#round = takeSnapshot(this.#parts);
+    this.#requests.begun = this.#requests.made;
   }
 
   get #isInPass(): boolean {
@@ -242,7 +254,7 @@ export class WriteBehind {
     const dueBytes = Math.max(ROUND_BYTES, ROUND_BYTES_PER_QUEUE * dispatch.dirty.length);
     const dueMs = Math.max(this.#roundEndMs + this.#intervalMs, this.#nextPassMs);
     const isTime = this.isCheckpointRequested || clock.monotonicMs() >= dueMs;
-    return newBytes >= dueBytes || (newBytes !== 0 && isTime);
+    return newBytes >= dueBytes || (this.#hasWork && isTime);
   }
 
   #beginPass(): void {
@@ -331,14 +343,15 @@ export class WriteBehind {
   }
 
   #syncCheckpoint(mark: CheckpointSnapshot): void {
-    const { checkpoint, clock, dispatch } = this.#parts;
+    const { checkpoint, clock } = this.#parts;
     checkpoint.sync(() => {
       this.#isSyncing = false;
       this.#round = undefined;
       this.#roundEndMs = clock.monotonicMs();
       this.#syncedEnd = mark.logOffset;
+      this.#requests.served = this.#requests.begun;
       if (!this.isCheckpointRequested) this.#wantedEnd = 0;
-      if (dispatch.end !== mark.logOffset) this.onDispatched();
+      if (this.#hasWork) this.onDispatched();
     });
   }
 

@@ -13,7 +13,7 @@ export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly replication: Replication<ConfiguredRoles>;
   readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
-  /** For all but the call of a returning master. */
+  /** Handles all requests except the call of a returning master. */
   readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
   readonly master: MasterSide;
   readonly slave: SlaveSide;

@@ -12,17 +12,17 @@ import {
 } from '../../protocol/mod.ts';
 
 const KEPT_FLAGS = SYS_FLAG.compressed | SYS_FLAG.multiTags | SYS_FLAG.compressionMask;
-/** The first broker has decided that a retry is no dead letter. */
+/** The first broker has already decided that a retry is not a dead letter. */
 const RETRIES_MAX = 2 ** 31 - 1;
 
-/** Its `queueId` is that of this group. Undefined if the message names no topic. */
+/** The header's `queueId` is the queue in this group. Returns undefined if the message names no topic. */
 export function escapeHeaderOf(record: DecodedRecord, ownGroup: string) {
   const properties = parseProperties(record.properties);
   const topic = properties.get(PROPERTY.REAL_TOPIC);
   const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? 0);
   if (topic === undefined || !(queueId >= 0)) return undefined;
   const isHalf = record.topic === HALF_TOPIC;
-  // A delivered message must not wait again. `TIMER_OUT_MS` says that of a timed one.
+  // A delivered message must not wait again. For a timed message, `TIMER_OUT_MS` prevents that.
   const waits = [
     PROPERTY.DELAY,
     PROPERTY.TRANSACTION,

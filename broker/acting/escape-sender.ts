@@ -1,7 +1,7 @@
 /**
- * Sends messages of this log to masters of other broker groups. A message that no master takes is
- * tried again every second, without a limit, and does not hold up the others. One that a master
- * has stored but not made safe is left to this group's master.
+ * Sends messages of this log to masters of other broker groups. A message that no master takes is tried
+ * again every second, without a limit, and does not hold up other messages. A message that a master has
+ * stored but not made safe is left to this group's master.
  */
 import type { TopicRouteData } from '../../protocol/bodies/mod.ts';
 import {
@@ -58,7 +58,7 @@ export class EscapeSender {
   readonly #parts: EscapeSenderParts;
   readonly #failures: SampledWarning;
   readonly #routes = new Map<string, Promise<TopicRouteData | undefined>>();
-  /** Log offsets. Each message is in one of the four. */
+  /** Log offsets. Each message is in exactly one of these four collections. */
   readonly #ready = new Set<number>();
   readonly #sending = new Set<number>();
   readonly #failed = new Set<number>();

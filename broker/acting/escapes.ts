@@ -1,13 +1,13 @@
 /**
- * Which waiting messages a slave has passed on to other broker groups ("escape"): ranges, less the
- * messages that it still holds.
+ * Which waiting messages a slave has passed on to other broker groups ("escape"): ranges of messages,
+ * except those that the slave still holds.
  *
- * Invariant: a message counts as escaped only after another master has acknowledged it. So if this record
- * is lost or old, messages come twice, and none is lost.
+ * Invariant: a message counts as escaped only after another master has acknowledged it. So if this
+ * record is lost or old, messages come twice, and none is lost.
  */
 import type { EscapedMessages } from '../../protocol/bodies/mod.ts';
 
-/** A master remembers so many hand-overs. It needs each only until it has caught up. */
+/** A master remembers this many hand-overs. It needs each only until it has caught up. */
 const TAKEN_MAX = 16;
 
 export class Escapes {
@@ -51,7 +51,7 @@ export class Escapes {
   }
 }
 
-/** On a master: what its slaves have passed on, and it must not deliver again. Only in memory. */
+/** On a master: the messages that slaves have passed on, which it must not deliver. Only in memory. */
 export class TakenEscapes {
   #taken: readonly Escapes[] = [];
   /** True while the master waits for its slaves. It delivers nothing until then. */

@@ -20,7 +20,7 @@ import type { EscapeSender } from './escape-sender.ts';
 import type { Escapes } from './escapes.ts';
 
 const HELD_MAX = 10_000;
-/** For each delay level, for timed messages and for transactions. */
+/** This many messages for each delay level, for timed messages and for transactions. */
 const MESSAGES_AT_ONCE = 256;
 
 export interface EscapingParts {
@@ -104,7 +104,7 @@ export class Escaping {
 
   #beginWalk(): DueWalk | undefined {
     const { escapes, store, timers } = this.#parts;
-    // Without a journal, nothing else does that once the master is gone.
+    // Without a journal, nothing else settles the timers once the master is gone.
     timers?.settleAdopted();
     const fromMs = timers?.deliveredMs;
     if (fromMs === undefined) return undefined;
@@ -119,7 +119,7 @@ export class Escaping {
     return timers?.walkFrom(escapes.timed.untilMs);
   }
 
-  /** The last copy of each open transaction, if it has not escaped yet, stands for the earlier ones. */
+  /** Sends only the last copy of each open transaction, unless that copy has escaped already. */
   *#findHalves(): Generator<void> {
     const { clock, config, sender, escapes, store, transactions } = this.#parts;
     let open = transactions.findOpen();

@@ -28,7 +28,7 @@ import type { LightOffsets } from './slave-commits.ts';
 const TICK_MS = 100;
 const ASK_MS = 1000;
 const WARN_MS = 10_000;
-/** Longer than a slave that runs needs to register with a name server that has restarted. */
+/** Longer than a running slave needs to register with a name server that has restarted. */
 const SEARCH_MS = 15_000;
 
 const WAITS = 'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline';
@@ -66,7 +66,7 @@ export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
   /** A slave that has not applied the journal beyond this offset may have missed a reset. */
   #resetAt = 0;
-  /** By broker id: slaves with messages that this master has lost. It waits even if they are down. */
+  /** Slaves with messages that this master has lost, by id. The master waits even if they are down. */
   readonly #onlyCopies = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;
@@ -107,7 +107,7 @@ export class MasterSide implements OffsetWatcher {
       if (lightOffsets.isQueue(halvesOf(commit.key)[0])) lightOffsets.takeFromSlave(commit);
       else this.#takeCommit(commit);
     }
-    // So the log has them before the slave is answered.
+    // The log must have the commits before the slave is answered.
     journal.flush();
     if (progress.escaped === undefined) return;
     escaped.take(progress.escaped);

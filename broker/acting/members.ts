@@ -18,7 +18,7 @@ export class Members {
   #dueMs = Number.NEGATIVE_INFINITY;
   #doubtedMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
-  /** By broker id. It stays while no name server answers, and is undefined before the first answer. */
+  /** By broker id. Unchanged while no name server answers; undefined before the first answer. */
   addresses: ReadonlyMap<number, string> | undefined;
 
   constructor(parts: MembersParts) {
@@ -34,7 +34,7 @@ export class Members {
     this.#timer?.cancel();
   }
 
-  /** On a slave that does not reach the master of the list: that has gone, or is new. */
+  /** Called on a slave that cannot reach the listed master, which may have gone or been replaced. */
   doubtMaster(): void {
     const { clock, registration } = this.#parts;
     this.#dueMs = Number.NEGATIVE_INFINITY;
@@ -43,7 +43,7 @@ export class Members {
     registration.askForMaster();
   }
 
-  /** The addresses of all but the broker with this id. */
+  /** The addresses of all brokers except `brokerId`. */
   othersThan(brokerId: number): string[] {
     return [...(this.addresses ?? [])].flatMap(([id, address]) => (id === brokerId ? [] : address));
   }

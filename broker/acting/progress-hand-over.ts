@@ -9,7 +9,7 @@ const COMMITS_A_REQUEST = 10_000;
 
 type Client = Pick<RemotingClient, 'request'>;
 
-/** Resolves with false if it must be tried again. `journalOffset`: how far the slave has applied it. */
+/** Resolves with false if a retry is needed. The slave has applied the journal up to `journalOffset`. */
 export async function handOverProgress(
   client: Client,
   master: FollowedMaster & { readonly journalOffset: number },

@@ -1,16 +1,17 @@
 /**
  * The offsets that consumers have committed at this slave, until its master has them. Meanwhile the
- * master's older offsets do not replace them, but a reset, a step back or a deletion there does.
+ * master's older offsets do not replace them, but a reset, a step back or a deletion on the master
+ * does.
  *
- * Bound: one entry for each committed offset, and those have a limit. Offsets in light queues are in
- * no other table of a slave, and have `KEYS_MAX`.
+ * Bound: one entry for each committed offset, and committed offsets have a limit. Offsets in light
+ * queues are in no other table of a slave, and are limited by `KEYS_MAX`.
  */
 
 import type { GroupOffsets, SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { Failure, halvesOf } from '../../protocol/mod.ts';
 import { type ConsumerOffsets, type OffsetWatcher } from '../offsets/consumer-offsets.ts';
 
-/** With this many pairs of a topic and a group, light queues get no further one. */
+/** With this many pairs of a topic and a group, no further pair is added for a light queue. */
 const KEYS_MAX = 100_000;
 
 /** Port to the light queues. */
@@ -79,7 +80,7 @@ export class SlaveCommits implements OffsetWatcher {
 
   onReset(): void {}
 
-  /** Makes it the offset of its group on this slave. */
+  /** Makes the commit the offset of its group on this slave. */
   restore(commit: SlaveCommit): void {
     this.#put(commit);
     if (this.#light.isQueue(halvesOf(commit.key)[0])) return;
@@ -88,7 +89,7 @@ export class SlaveCommits implements OffsetWatcher {
     this.#isRestoring = false;
   }
 
-  /** The master has decided about these commits. Later ones stay. */
+  /** The master has decided about the `sent` commits. Later commits stay. */
   forget(sent: readonly SlaveCommit[]): void {
     for (const commit of sent) {
       const known = this.#commits.get(commit.key)?.get(commit.queueId);

@@ -1,9 +1,9 @@
 /**
- * A configured slave: keeps what it does without its master, acts for the master while that is down,
- * and gives its progress to the master whenever it follows one.
+ * A configured slave: keeps the progress that it makes without its master, acts for the master while
+ * the master is down, and gives its progress to the master whenever it follows one.
  *
  * The progress is saved twice a second. It names places in the log, so a cut of the log shortens it,
- * and that is saved at once.
+ * and the shorter progress is saved at once.
  */
 import { type SlaveProgress, slaveProgress } from '../../protocol/bodies/mod.ts';
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
@@ -63,7 +63,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
   #escaping: { readonly timer: Timer; readonly logEnd: number } | undefined;
   #timers: Timer[] = [];
   #isHandingOver = false;
-  /** The start time of the master that has taken all commits of one moment. */
+  /** The start time of the master that has taken all commits that existed at some moment. */
   #takenByStartMs: number | undefined;
   isUnsaved = false;
   /** Whether this slave stands in for its master. */
@@ -101,8 +101,8 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   /**
-   * Whether the master that started then may join the routes. Consumers commit here until it does, so
-   * it must not wait for a moment without commits.
+   * Whether the master that started at `startMs` may join the routes. Consumers commit here until it
+   * joins, so it must not wait for a moment without commits.
    */
   hasHandedOverTo(startMs: number): boolean {
     if (this.isActing || this.#sender.isSending || !this.#escapes.isEmpty) return false;
@@ -190,7 +190,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     return silentMs <= config.haSendHeartbeatInterval + LATE_MS;
   }
 
-  /** Both must have lost the master, this slave and the name servers. */
+  /** The slave acts only if both it and the name servers have lost the master. */
   #chooseToAct(hasMaster: boolean): void {
     const { config, members, runtime } = this.#parts;
     const firstId = Math.min(...(members.addresses?.keys() ?? []));

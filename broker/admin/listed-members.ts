@@ -1,8 +1,8 @@
 /**
- * The connections that tools see. A client that knew a new master as a slave is connected twice for
- * a while: by the broker's own address, and by that of its group. Tools would take it for two
- * processes with one id. Such processes come by the same address, so one address is listed for each id.
- * Connections that a client has left after `GO_AWAY` are not listed either.
+ * The connections that tools see. A client that knew a new master as a slave is connected twice for a
+ * while: by the broker's own address, and by the group address. Tools would mistake it for two
+ * processes with one id. Two real processes would use the same address, so only one address is listed
+ * for each id. Connections that a client has left after `GO_AWAY` are not listed either.
  */
 import type { Member } from '../clients/consumers.ts';
 

@@ -41,7 +41,7 @@ export interface OperationParts {
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
   readonly state: () => RuntimeFacts;
-  /** Port to the parts that must be told of changed options. It gets their names. */
+  /** Port to the parts that must be told of changed options. `names` are the changed options. */
   readonly onConfigChanged: (names: readonly string[]) => void;
   readonly store: Pick<MessageStore, 'clean'>;
   /** Deletes the queues of topics that no longer exist. */

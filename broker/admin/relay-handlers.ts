@@ -108,7 +108,7 @@ async function ask(
   { code, fields, body }: Relayed,
   timeoutMs: number,
 ): Promise<Command> {
-  // The consumer could use the signature of the administrator.
+  // Otherwise the consumer could reuse the administrator's signature.
   const { [ACCESS_KEY]: _user, [SIGNATURE]: _signature, ...unsigned } = fields;
   try {
     return await member.connection.call({ code, fields: unsigned, body }, timeoutMs);

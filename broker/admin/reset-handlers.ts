@@ -70,7 +70,7 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
     CLONE_GROUP_OFFSET: ({ header: { srcGroup, destGroup, topic } }) => {
       const cloned = topic === undefined ? offsets.topicsOf(srcGroup) : [topic];
       for (const name of cloned) {
-        // Such an entry is not the offset in the light queue, but only its reset.
+        // Such an entry is not the offset in the light queue, but only a pending reset of that offset.
         const isReset = isLightName(name) && offsets.findReset(name, srcGroup, 0) !== undefined;
         if (!isReset) offsets.copy(name, srcGroup, destGroup);
       }
@@ -95,7 +95,7 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
   };
 }
 
-/** All readable ones for a negative `queueId`. */
+/** Returns all readable queues for a negative `queueId`. */
 function requireQueueIds({ config: { readQueueNums } }: Topic, queueId: number): number[] {
   if (queueId >= readQueueNums) {
     throw new Failure(

@@ -18,7 +18,7 @@ export interface RuntimeFacts {
   /** How long senders wait for their answers. */
   readonly sendTimes: {
     readonly slowestMs: number;
-    /** Messages of the last minute by their milliseconds. */
+    /** The number of messages in the last minute, indexed by their wait in milliseconds. */
     readonly lastMinute: Uint32Array;
   };
   readonly waitingSends: {
@@ -36,7 +36,7 @@ export interface RuntimeFacts {
     /** Store time of the oldest message; -1 if there is none. */
     readonly earliestMs: number;
   };
-  /** Messages do not age in the pauses, nor before the start. */
+  /** Messages do not age during `pauses`, or before `startMs`. */
   readonly retention: {
     readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
     readonly startMs: number | undefined;
@@ -90,7 +90,7 @@ const TIMES: readonly (readonly [range: string, endMs: number])[] = [
   ['5~10s', 10_000],
   ['10s~', Number.POSITIVE_INFINITY],
 ];
-/** RocketMQ's pools of threads whose requests never wait here. */
+/** RocketMQ's thread pools whose requests never wait in this broker. */
 const POOLS = ['pull', 'litePull', 'query', 'ack'];
 
 export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
@@ -224,7 +224,7 @@ function absent() {
     EndTransactionThreadPoolQueueCapacity: '100000',
     dispatchMaxBuffer: '0',
     pageCacheLockTimeMills: '0',
-    // Without such a pool RocketMQ says that it never runs out.
+    // Without such a pool, RocketMQ reports that the pool never runs out.
     remainTransientStoreBufferNumbs: '2147483647',
   };
 }

@@ -31,7 +31,7 @@ export interface Total {
   readonly isOfBroker?: boolean;
 }
 
-/** Returns all current totals. If `key` is given, it may leave out those with other keys. */
+/** Returns all current totals. If `key` is given, it may leave out the totals with other keys. */
 type ReadTotals = (key?: string) => Iterable<Total>;
 
 /**
@@ -49,7 +49,7 @@ const slotCountOfTopics = rings.get('tenMinutes')?.start ?? slotCount;
 /** The samples of one number. No object is created for a sample, because there are millions. */
 class History {
   readonly #samples: number[];
-  /** The sampling round before its first one, in which the number was zero, and the time of that. */
+  /** The round before the history's first sample, when the number was zero, and that round's time. */
   readonly beginRound: number;
   readonly beginMs: number;
   /** Totals at the last midnight and at the one before. */
@@ -87,7 +87,7 @@ export interface Rate {
 export class Statistics {
   readonly #clock: Clock;
   readonly #readTotals: ReadTotals;
-  /** By topic or cluster, then by `idOf`, so that the deletion of a topic does not search all. */
+  /** By topic or cluster, then by `idOf`, so that deleting a topic does not search all histories. */
   readonly #histories = new Map<string, Map<string, History>>();
   /** When each round began. */
   readonly #times = new History(0, 0, true);

@@ -128,7 +128,7 @@ function progressOf(
 ): Progress[] {
   const connected = parts.consumers.find(group);
   const ofAny = connected && topicsOfMembers(connected);
-  // RocketMQ counts only the topics of the last heartbeat. But POP members may each have their own.
+  // RocketMQ counts only the topics of the last heartbeat. But POP members may have different topics.
   const subscribed = {
     has: (topic: string): boolean =>
       connected?.subscriptions.has(topic) === true ||

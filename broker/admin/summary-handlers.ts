@@ -12,7 +12,7 @@ import { type SummaryParts, SummaryRows, type SummaryStep } from './summary-rows
 
 const READINGS_MAX = 8;
 const SLICE_MS = 0.2;
-/** Also ends a slice where the clock stands still during work, as in a simulation. */
+/** Also ends a slice if the clock stands still during work, as in a simulation. */
 const SLICE_STEPS = 512;
 const PAUSE_MS = 1;
 /** A page ends at this size or age, so that it is quick to parse and comes before any timeout. */
@@ -72,7 +72,7 @@ class Page {
   #bytes = 0;
   readonly steps: Steps;
   isLast = false;
-  /** What the last slice waits for. */
+  /** The read from disk that the last slice waits for. */
   load: Promise<void> | undefined;
 
   constructor(clock: Clock, steps: Steps) {
@@ -81,7 +81,7 @@ class Page {
     this.steps = steps;
   }
 
-  /** Returns whether the page needs more. */
+  /** Returns whether the page needs another slice. */
   addSlice(): boolean {
     const endMs = this.#clock.monotonicMs() + SLICE_MS;
     const found = { topics: [] as unknown[], groups: [] as unknown[] };

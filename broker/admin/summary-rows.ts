@@ -49,7 +49,7 @@ interface LiteLag {
   readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
 }
 
-/** A step that has not finished a row. A promise must resolve before the next one. */
+/** A step that has not finished a row. If it is a promise, the next step must wait for it. */
 type Pause = undefined | Promise<void>;
 export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | Pause;
 
@@ -64,7 +64,7 @@ export class SummaryRows {
   readonly #oldest = new Map<string, { readonly hash: number; readonly storedMs: number }>();
   /** Since when the members of a group subscribe to a topic with messages, and have no offset in it. */
   readonly #unstartedMs = new WeakMap<ConsumerGroup, number>();
-  /** The topics whose queues with messages are all open. */
+  /** The topics for which every queue with messages is open. */
   readonly #opened = new WeakSet<StoredTopic>();
 
   constructor(parts: SummaryParts) {
@@ -121,7 +121,7 @@ export class SummaryRows {
     return count;
   }
 
-  /** An open queue costs memory, so those that have never had a message stay closed. */
+  /** An open queue costs memory, so queues that have never had a message stay closed. */
   *#countMessages(stored: StoredTopic): Generator<Pause, number> {
     const { store } = this.#parts;
     if (!this.#opened.has(stored)) {
@@ -184,7 +184,7 @@ export class SummaryRows {
     return [group, names, countMembers(connected), isEnabled, ...lags, rounded(outPerSecond)];
   }
 
-  /** Like the progress of a single group, it leaves out topics that the members have dropped. */
+  /** Like the progress of a single group, this leaves out topics that the members have dropped. */
   #topicsOf(group: string, connected: ConsumerGroup | undefined): Iterable<string> {
     const withOffsets = this.#parts.offsets.topicsOf(group);
     if (connected === undefined || connected.subscriptions.size === 0) return withOffsets;
@@ -197,7 +197,7 @@ export class SummaryRows {
     return new Set([...subscribed, ...kept]);
   }
 
-  /** Counts from the first message. Null while the members may still be starting. */
+  /** The lag from the first message. Returns null while the members may still be starting. */
   #unstartedLag(group: ConsumerGroup, topics: readonly Topic[], waiting: Waiting[]): number | null {
     const lag = topics.reduce((sum, topic) => sum + this.#lagIn(topic, group.name, waiting), 0);
     if (lag === 0) {
@@ -261,7 +261,7 @@ export class SummaryRows {
     return times;
   }
 
-  /** All queues share one log, so only the message that comes first in it has to be read. */
+  /** All queues share one log, so only the message with the lowest log offset has to be read. */
   #findOldestTimes(waiting: readonly Waiting[]): StoreTime[] {
     const { store } = this.#parts;
     const places = store.readEach(waiting, (one) => {

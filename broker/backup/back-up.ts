@@ -1,14 +1,14 @@
 /**
- * Copies the store of a broker, which may be running, into a tar archive. A start on the copy is a
- * start after a crash.
+ * Copies the store of a broker, which may be running, into a tar archive. A start on the copy is
+ * like a start after a crash.
  *
  * The copy has the log and what cannot be derived from it. Queues and index are rebuilt by the
  * start, and an empty table tells it to rebuild light queues. Order makes the copy consistent:
  *
  * - The log comes after the other files. So it has every message that they refer to.
- * - Of a compacted queue it has the records and the state, from one moment. The start rebuilds the rest.
+ * - A compacted queue's records and state are copied from one moment. The start rebuilds the rest.
  * - The newest file of the log comes first, because retention removes the oldest ones meanwhile.
- * - Changes to the table of topics come before the table: it is replaced by one that includes them.
+ * - Changes to the table of topics come before the table, because a newer table includes them.
  *
  * The log only grows, unless a replica cuts off what its new master does not have. The copy then
  * fails, because its files may not match.
@@ -51,14 +51,14 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   yield Buffer.alloc(2 * BLOCK_BYTES);
 }
 
-/** The keys of its passwords. A save renames the file to its fallback copy. */
+/** The keys of the store's passwords. Reads the fallback copy too, because a save renames the file. */
 export function keyIdsOfStore(disk: Disk, folder: string): string[] {
   requireStore(disk, folder);
   const path = `${folder}/config/gantry-users.json`;
   return [path, `${path}.bak`].flatMap((one) => keyIdsIn(readIfThere(disk, one).toString()));
 }
 
-/** In the text of a file of users, which may be damaged. */
+/** The key ids in the text of a file of users, which may be damaged. */
 function keyIdsIn(text: string): string[] {
   const found = text.matchAll(
     new RegExp(`[pP]assword":\\s*"${PASSWORD_PREFIX}(${KEY_ID}):[^"]{256}`, 'g'),
@@ -102,7 +102,7 @@ function configFiles(disk: Disk, folder: string): string[] {
     .map(({ name }) => `config/${name}`);
 }
 
-/** Some files are written in place: reads until two reads give the same. Empty if there is none. */
+/** Some files are written in place, so this reads until two reads agree. Empty for a missing file. */
 function readUnchanged(disk: Disk, path: string): Buffer {
   let bytes = readIfThere(disk, path);
   for (let reads = 1; reads < READS_MAX; reads++) {
@@ -186,7 +186,7 @@ function* log(disk: Disk, folder: string): Generator<Buffer> {
   const names = disk.list(`${folder}/commitlog`).filter(({ kind }) => kind === 'file');
   for (const { name } of names.reverse()) {
     const file = openIfThere(disk, `${folder}/commitlog/${name}`);
-    // Retention removes the oldest files: all others are copied already.
+    // Retention removes the oldest files first, and all newer files are copied already.
     if (file === undefined) return;
     try {
       const bytes = isEnd ? endOfData(file) : file.size();

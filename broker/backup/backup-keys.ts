@@ -27,7 +27,7 @@ export class BackupKeys {
     };
   }
 
-  /** The keys that passwords have got and left since `last`. A restore to that time needs them. */
+  /** Keys that passwords used after `last`, but no longer use. A restore to that time needs them. */
   usedSince(last: Backup | undefined): string[] {
     if (last === undefined) return [];
     const ids: string[] = [];
@@ -40,7 +40,7 @@ export class BackupKeys {
     return ids.filter((id) => !this.#users.keyIds.includes(id));
   }
 
-  /** Shows a new group without a key file whether its cluster encrypts, also if they share no users. */
+  /** Tells a new group without a key file whether its cluster encrypts, even without shared users. */
   async findLastOfCluster(bucket: Bucket, { cluster, id }: Origin): Promise<Backup | undefined> {
     if (this.file.path !== '') return undefined;
     try {
@@ -52,7 +52,7 @@ export class BackupKeys {
     }
   }
 
-  /** Whether a new backup would name a key that only this process knows of, or get rid of a dropped one. */
+  /** Whether a new backup would record a key that only this process knows of, or shed a dropped key. */
   callsForBackup(last: Backup | undefined): boolean {
     if (last === undefined) return false;
     const avoidable = (last.otherKeyIds ?? []).filter((id) => !this.#users.keyIds.includes(id));

@@ -35,7 +35,7 @@ interface Sources {
 interface Group {
   readonly group: { readonly replication: Replication; readonly role: BrokerRole };
   readonly journal: MetadataJournal;
-  /** Port to the light queues: a restore learns of those without messages in the log only from it. */
+  /** Port to the light queues: a restore needs it to learn of queues without messages in the log. */
   readonly light: { prepareReplica(): Promise<void> };
   readonly users: Users;
   readonly userSharing: {
@@ -47,9 +47,9 @@ interface Group {
 /** The snapshot with which a backup ends. */
 interface Mark {
   readonly log: MarkedLog;
-  /** The keys of the passwords at that time. */
+  /** The keys of the passwords at the time of the snapshot. */
   readonly keyIds: readonly string[];
-  /** Of the last backup at that time. */
+  /** The sum of the last backup at the time of the snapshot. */
   readonly lastSum: string | undefined;
 }
 
@@ -132,7 +132,7 @@ function takeFrom(
     const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
     return (await asked)?.snapshotEnd;
   };
-  // Failed attempts must not fill the log with snapshots, so the next one uses the same snapshot.
+  // Failed attempts must not fill the log with snapshots, so the next attempt uses the same snapshot.
   let unfinished: Mark | undefined;
   const mark = async (lastSum: string | undefined, signal: AbortSignal): Promise<Mark> => {
     const [former, { keyIds }] = [unfinished, users];

@@ -8,7 +8,7 @@
  * and PREVIOUS is the beginning of the SUM of the part before it. So the parts form chains, and a log
  * that has lost its tail and gone on makes a branch. A key always names the same bytes.
  *
- * A manifest is written last. Its key has all that schedule and retention need, so they only list.
+ * A manifest is written last. Its key has all that schedule and retention need, so they read no object.
  *
  * An encrypted object has `.KEY` after its SUM, the id of its encryption key. The SUM of such a part is
  * hidden by that key, so each key has chains of its own. A manifest also has `-KEY` there for each
@@ -22,7 +22,7 @@ import { type CompactedOffer, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { KEY_ID, NO_KEY } from '../keys/key.ts';
 
-/** Whose backups they are. */
+/** The cluster and group that backups belong to. */
 export interface Origin {
   readonly cluster: string;
   readonly id: string;
@@ -33,7 +33,7 @@ export interface Part {
   /** Log offsets. The last part of a file ends with the file, without the bytes after its mark. */
   readonly start: number;
   readonly end: number;
-  /** The link of the part before it, or `NO_LINK`. */
+  /** The link of the previous part, or `NO_LINK`. */
   readonly previous: string;
   readonly sum: string;
   /** Absent for plain text. */
@@ -47,24 +47,24 @@ export interface StoredPart extends Part {
 
 export interface Backup extends Origin {
   /**
-   * The store time of its last record, which ends a snapshot of all metadata. But it is always above
-   * that of the backup before, so it names and orders backups whatever the clocks have done.
+   * The store time of the backup's last record, which ends a snapshot of all metadata. But this time is
+   * always above the previous backup's, so it names and orders backups whatever the clocks have done.
    */
   readonly timeMs: number;
-  /** The time of the backup whose log it continues; 0 if there is none. */
+  /** The time of the backup whose log this backup continues; 0 if there is none. */
   readonly followsMs: number;
-  /** The log that the broker had. */
+  /** The range of the log that the broker had. */
   readonly start: number;
   readonly end: number;
-  /** The link of its last part. */
+  /** The link of the backup's last part. */
   readonly head: string;
-  /** What it added to the bucket. */
+  /** The bytes that the backup added to the bucket. */
   readonly addedBytes: number;
-  /** By the clock of the bucket; absent until that has listed it. */
+  /** By the clock of the bucket; absent until the bucket has listed the backup. */
   readonly writtenMs?: number;
-  /** Of its objects; absent for plain text. */
+  /** The encryption key of the backup's objects; absent for plain text. */
   readonly keyId?: string | undefined;
-  /** The keys that only its passwords need. */
+  /** The keys that only the passwords in the backup need. */
   readonly otherKeyIds?: readonly string[] | undefined;
   readonly sum: string;
 }
@@ -82,7 +82,7 @@ export interface Manifest {
   readonly compacted?: readonly CompactedQueue[] | undefined;
 }
 
-/** `objects` have its records, each up to the queue offset `end`; see `compacted.ts`. */
+/** `objects` hold the queue's records, each up to the queue offset `end`; see `compacted.ts`. */
 export type CompactedQueue = CompactedOffer['queues'][number] & {
   readonly objects: readonly { readonly end: number; readonly sum: string }[];
 };
@@ -134,7 +134,7 @@ export function neededKeyIds({ keyId = NO_KEY, otherKeyIds = [] }: Backup): stri
   return [keyId, ...otherKeyIds];
 }
 
-/** By their start. Other objects are ignored. */
+/** Returns the parts, sorted by their start. Other objects are ignored. */
 export async function listParts(
   bucket: Pick<Bucket, 'list'>,
   origin: Origin,

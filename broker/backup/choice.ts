@@ -4,7 +4,7 @@ import { parseTime, showTime } from '../options/times.ts';
 import type { Backup } from './catalog.ts';
 import { findSpan, type Span, windowsOf } from './coverage.ts';
 
-/** As in the options; empty texts are not given. */
+/** The values of the restore options. An empty string means that an option is not given. */
 export interface Wish {
   readonly cluster: string;
   readonly id: string;
@@ -53,8 +53,8 @@ function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backu
 }
 
 /**
- * The last backup that begins anew although the one before it has a part of its offsets, if that
- * stands in the way of the wish. Throws a `StoreError`.
+ * The last backup that starts a new chain although it overlaps the log of the previous backup. Returns
+ * undefined if the wish names a time. Throws a `StoreError`.
  */
 export function findRestart(all: readonly Backup[], wish: Wish): Span | undefined {
   if (wish.until !== '') return undefined;
@@ -67,7 +67,7 @@ export function findRestart(all: readonly Backup[], wish: Wish): Span | undefine
   return undefined;
 }
 
-/** After a lost disk, the last backup is that of the empty group, which nobody wants by default. */
+/** After a lost disk, the last backup holds an empty group, which nobody wants by default. */
 function requireSameLog(backups: readonly Backup[], wish: Wish): void {
   const restart = findRestart(backups, wish)?.top;
   if (restart === undefined) return;

@@ -9,13 +9,13 @@ import type { Backup, StoredPart } from './catalog.ts';
 
 const DAY_MS = 86_400_000;
 
-/** Both times are covered, and all between them. */
+/** Both times are covered, and so is every time between them. */
 export interface Window {
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** The same backup twice if nothing is cut off. */
+/** `base` and `top` are the same backup if nothing is cut off. */
 export interface Span {
   readonly base: Backup;
   readonly top: Backup;
@@ -39,7 +39,7 @@ export function windowsOf(backups: readonly Backup[]): Window[] {
   return windows;
 }
 
-/** Without a time, the last backup. Undefined if the time is not covered. */
+/** Without `untilMs`, returns the last backup. Returns undefined if the time is not covered. */
 export function findSpan(backups: readonly Backup[], untilMs?: number): Span | undefined {
   const wantedMs = untilMs ?? backups.at(-1)?.timeMs ?? 0;
   const byTime = new Map(backups.map((backup) => [backup.timeMs, backup]));
@@ -53,8 +53,8 @@ export function findSpan(backups: readonly Backup[], untilMs?: number): Span | u
 }
 
 /**
- * What is not needed to restore the `days` before the last backup. They are counted from that backup
- * and not from the present, so nothing expires while backups fail. Nothing after `cutoffMs` expires,
+ * What is not needed to restore the `days` before the last backup. The days count from that backup and
+ * not from the present, so nothing expires while backups fail. Nothing after `cutoffMs` expires,
  * because the last backup may have the time of a wrong clock.
  */
 export function findExpired(
@@ -69,7 +69,7 @@ export function findExpired(
   const [limitMs, abandonedMs] = [timeBefore(days * DAY_MS), timeBefore(DAY_MS)];
   const recent = backups.filter(({ timeMs }) => timeMs > limitMs);
   const bases = new Set(recent.map(({ followsMs }) => followsMs));
-  // After a gap no recent backup needs the last older one, but it may be all that is left of a log.
+  // After a gap, no recent backup needs the last older backup, but it may be all that is left of a log.
   bases.add(backups.findLast(({ timeMs }) => timeMs <= limitMs)?.timeMs ?? 0);
   const isKept = ({ timeMs }: Backup): boolean => timeMs > limitMs || bases.has(timeMs);
   const byKey = Map.groupBy(backups.filter(isKept), ({ keyId }) => keyId);

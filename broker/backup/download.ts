@@ -10,13 +10,13 @@ import { beginSum, linkOf, listParts, offsetName, type Part, requirePart } from 
 import type { Chosen } from './choice.ts';
 import type { Span } from './coverage.ts';
 
-/** Each takes several times its size in memory, until the garbage is collected. */
+/** Each part takes several times its size in memory, until the garbage is collected. */
 const PARTS_AT_ONCE = 2;
 
 export interface DownloadParts {
   readonly runtime: Pick<Runtime, 'disk' | 'log'>;
   readonly bucket: Bucket;
-  /** For the files of the log; it exists. */
+  /** The folder for the files of the log. It must exist. */
   readonly folder: string;
   readonly fileBytes: number;
 }
@@ -46,7 +46,7 @@ export async function download(parts: DownloadParts, chosen: Chosen): Promise<nu
   return end;
 }
 
-/** Whether `top` has the last part of `base`. Records have store times, so it is the same log then. */
+/** Whether `top` has the last part of `base`. Records have store times, so the logs are then equal. */
 export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<boolean> {
   const stored = await listParts(bucket, top);
   const last = stored.find((part) => linkOf(part) === base.head);
@@ -87,7 +87,7 @@ function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
   return chain.reverse();
 }
 
-/** In their order. A failure counts only when its part is needed: it may be after the cut. */
+/** Yields the parts in order. A failure counts only if its part is needed: it may be after the cut. */
 async function* readAll(
   bucket: Bucket,
   origin: Chosen['top'],

@@ -1,6 +1,6 @@
 /**
- * A bucket whose objects are encrypted with the key that their names have (`catalog.ts`). Callers see
- * plain bytes and their sizes. An object is valid only under its whole name.
+ * A bucket that encrypts each object with the key given in the object's name (`catalog.ts`). Callers
+ * see plain bytes and their sizes. An object is valid only under its whole name.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { type Clock, endOfTurn, type Runtime } from '../../runtime/mod.ts';

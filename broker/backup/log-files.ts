@@ -25,11 +25,11 @@ export interface LogFilesParts {
   /** The file of the log that begins at this offset. */
   readonly pathOf: (start: number) => string;
   readonly fileBytes: number;
-  /** Port to the store, which may get the record from another broker. False: it will not. */
+  /** Port to the store, which may get the record from another broker. Returns false if it will not. */
   readonly onDamage: (offset: number, bytes?: number) => boolean;
   /** The size at which a part ends, unless it has only one record. */
   readonly partBytes?: number;
-  /** The key for which parts are named. */
+  /** The encryption key that appears in the names of the parts. */
   readonly key?: Key | undefined;
 }
 
@@ -61,7 +61,7 @@ export class LogFiles {
     let block = await this.#read(start, Math.min(left, partBytes));
     const firstBytes = block.length < BLANK_BYTES ? 0 : sizeAt(viewOf(block), 0);
     const isLarge = firstBytes > block.length && firstBytes <= left;
-    // The size of the mark at the end of a file is that of the unused rest.
+    // The blank record at the end of a file has the size of the file's unused rest.
     if (isLarge && !isBlankAt(viewOf(block), 0)) {
       block = await this.#read(start, firstBytes);
     }
@@ -69,7 +69,7 @@ export class LogFiles {
     return { bytes: block.subarray(0, used), end: endsFile ? fileEnd : start + used };
   }
 
-  /** Whether the log has the same bytes. Records have their store times, so all before are equal too. */
+  /** Whether the log has this part. Records have store times, so all earlier bytes are then equal too. */
   async has({ start, end, bytes, previous, sum }: StoredPart): Promise<boolean> {
     if (bytes > end - start) return false;
     return (await this.#sumOf(previous, await this.#read(start, bytes))) === sum;

@@ -1,7 +1,7 @@
 /**
- * Lets the master write a snapshot of its metadata into the log, and waits until this broker has it
- * confirmed. A backup ends there. So it needs no file but the log, and also an idle group has a record
- * that shows until when the backup is complete.
+ * Lets the master write a snapshot of its metadata into the log, and waits until the snapshot is
+ * confirmed on this broker. A backup ends there. So a backup needs no file but the log, and even an
+ * idle group has a record that shows until when the backup is complete.
  */
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';

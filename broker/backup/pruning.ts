@@ -1,6 +1,6 @@
 /**
- * Removes backups. It only lists and removes, so it needs no encryption key. Manifests go first, so
- * that an interruption leaves none without its parts.
+ * Removes backups. This only lists and removes, so it needs no encryption key. Manifests go first, so
+ * that an interruption leaves no manifest without its parts.
  */
 import type { Bucket } from '../../bucket/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -26,7 +26,7 @@ export async function removeExpired(
 ): Promise<Backup[]> {
   const expired = findExpired(backups, await listParts(bucket, origin), days, cutoffMs);
   for (const backup of expired.backups) await bucket.remove(backupKey(backup));
-  // The oldest first, so that one which is still locked holds up none that is free.
+  // The oldest first, so that a part which is still locked does not hold up unlocked parts.
   const parts = expired.parts.toSorted((one, other) => one.writtenMs - other.writtenMs);
   for (const part of parts) await bucket.remove(partKey(origin, part));
   const removed = new Set(expired.backups);
@@ -35,7 +35,7 @@ export async function removeExpired(
   return kept;
 }
 
-/** Removes all that needs this key, or all plain text for `none`. Resolves with the backups that stay. */
+/** Removes all that needs this key, or all plain text for `none`. Resolves with the remaining backups. */
 export async function removeWithKey(
   bucket: Pick<Bucket, 'list' | 'remove'>,
   origin: Origin,

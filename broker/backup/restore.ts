@@ -6,12 +6,12 @@ import { type Disk, makeDurableFolder, type OpenFile } from '../../runtime/mod.t
 import { StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, readTarHeader } from './tar.ts';
 
-/** Whatever else an archive holds, it is no backup, or not for this place. */
+/** An archive with any other file name is not a backup, or is not meant for this folder. */
 const NAME =
   /^(?:\.\/)?((?:config\/|commitlog\/|gantry-light\/|compaction\/\w+\/[\w%|-]+\/\d+\/)?\w[\w.-]*)$/;
 const END = Buffer.alloc(BLOCK_BYTES);
 
-/** Throws `StoreError` or `DiskError`, and there is no store then. */
+/** Throws `StoreError` or `DiskError`, and then leaves no store. */
 export async function restore(
   disk: Disk,
   folder: string,

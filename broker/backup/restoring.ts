@@ -92,8 +92,8 @@ async function chooseIn(bucket: Bucket, keys: KeyFile, wish: Wish): Promise<Chos
 }
 
 /**
- * Whether the backup before a restart offers nothing that the later ones lack. First backups that two
- * brokers took side by side look like a lost disk. Only their bytes tell, and those need their keys.
+ * Whether the backup before a restart offers nothing that later backups lack. If two brokers took first
+ * backups side by side, that looks like a lost disk. Only the bytes can tell, and they need their keys.
  */
 async function mayIgnore(bucket: Bucket, keys: KeyFile, restart: Span): Promise<boolean> {
   const [before, after] = [restart.base.keyId ?? NO_KEY, restart.top.keyId ?? NO_KEY];
@@ -176,7 +176,7 @@ async function buildQueues(
   throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
 }
 
-/** Only a store with an empty log takes compacted queues, so their files are made in one of its own. */
+/** Only a store with an empty log takes compacted queues, so their files are made in a separate store. */
 async function restoreCompacted(
   runtime: Runtime,
   config: BrokerConfig,

@@ -1,7 +1,7 @@
 /**
  * Takes the backups of a group when they are due. It runs on every broker of the group, and keeps
- * nothing on disk: the bucket says when the last backup was. While one is due, the chosen broker takes
- * it and the others watch the bucket. If two take one at the same time, the first to end counts.
+ * nothing on disk: the bucket says when the last backup was. The chosen broker takes a due backup, and
+ * the others watch the bucket. If two brokers take a backup at the same time, the first to end counts.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -16,7 +16,7 @@ import { type Window, windowsOf } from './coverage.ts';
 import { removeExpired } from './pruning.ts';
 
 const TICK_MS = 1000;
-/** The pause between two attempts doubles up to this, while they fail or a backup stays due. */
+/** The pause between attempts doubles up to this limit, while they fail or a backup stays due. */
 const PAUSE_MS_MAX = 30_000;
 /** The time of a backup is not believed if it is more than this ahead of the clock. */
 const CLOCK_ERROR_MS_MAX = 5 * 60_000;
@@ -37,12 +37,12 @@ export interface ScheduleParts {
   >;
   readonly origin: Origin;
   readonly keys: BackupKeys;
-  /** What has a time before the result is older than `ageMs`. */
+  /** Returns the time before which everything is older than `ageMs`. */
   readonly cutoffMs: (ageMs: number) => number;
   readonly open: (signal: AbortSignal) => Promise<Bucket>;
   /** Port to the group: whether this broker is the one to take a backup now. */
   readonly isChosen: () => Promise<boolean>;
-  /** Resolves with undefined if it has left the backup to another broker. */
+  /** Resolves with undefined if the backup was left to another broker. */
   readonly take: (
     bucket: Bucket,
     backups: Backup[],
@@ -75,7 +75,7 @@ export class ScheduledBackups {
   failures = 0;
   /** Says which key the backups need and the file lacks. */
   missingKey: string | undefined;
-  /** Since when a change of keys calls for a backup. */
+  /** Since when a change of keys requires a backup. */
   #dueForKeysMs = NEVER;
 
   constructor(parts: ScheduleParts) {
@@ -94,7 +94,7 @@ export class ScheduledBackups {
 
   /**
    * When the last backup was taken. After a clock was ahead, store times stay in the future until the
-   * present reaches them. That must not hold up schedule and alert.
+   * present reaches them. That must not delay the schedule or the alert.
    */
   get takenMs(): number | undefined {
     const { clock } = this.#parts;
@@ -114,25 +114,25 @@ export class ScheduledBackups {
     );
   }
 
-  /** What the keys of the file can restore. */
+  /** The times that can be restored with the keys in the key file. */
   get windows(): readonly Window[] | undefined {
     const { keys } = this.#parts;
     return this.known && windowsOf(this.known.all.filter(({ keyId }) => !keys.isDropped(keyId)));
   }
 
-  /** The keys that the backups need, or will need for the time since the last one. */
+  /** The keys that the backups need, or will need for the time since the last backup. */
   get keyIds(): readonly string[] | undefined {
     const { known } = this;
     return known && [...new Set([...known.keyIds, ...this.#parts.keys.usedSince(known.last)])];
   }
 
-  /** No backup is older, not even one that is being taken. 0 until the bucket has answered. */
+  /** No backup is older than this, not even an unfinished one. 0 until the bucket has answered. */
   get oldestMs(): number {
     const { known } = this;
     return known === undefined ? 0 : (known.all[0]?.timeMs ?? this.#parts.cutoffMs(DAY_MS));
   }
 
-  /** The log offset from which the next backup needs the log, to continue the last one. */
+  /** The log offset from which the next backup needs the log, to continue the last backup. */
   neededFrom(): number {
     return this.#parts.config.backupSuspended ? NEVER : (this.known?.last?.end ?? 1) - 1;
   }

@@ -1,8 +1,8 @@
 /**
  * Takes one backup: adds the parts of the log that the bucket lacks, then the manifest.
  *
- * Where to go on follows only from the bucket and this log. So any broker of the group continues the
- * backups of another one, and uses the parts that an interrupted backup has left. It uses only
+ * Only the bucket and this log determine where to continue. So any broker of the group continues the
+ * backups of another broker, and uses the parts that an interrupted backup has left. A backup uses only
  * parts with its own key, so the first backup with a new key copies the whole log.
  */
 import type { Bucket } from '../../bucket/mod.ts';
@@ -30,9 +30,9 @@ export interface MarkedLog {
   readonly timeMs: number;
   /** False if the log has been cut before `end` since. */
   readonly isUnchanged: () => boolean;
-  /** Throws in that case. */
+  /** Throws if the log has been cut before `end`. */
   readonly requireUnchanged: () => void;
-  /** Whether the log has the snapshot with which this backup ends. That needs no key. */
+  /** Whether the log has the snapshot with which this backup ends. The check needs no key. */
   readonly hasEndOf: (backup: Backup) => boolean;
 }
 
@@ -55,8 +55,8 @@ interface Beginning {
 }
 
 /**
- * `backups` are those that the group had before `log` was marked. Resolves with undefined if another
- * broker has added one meanwhile: neither would continue the other, which would look like a gap.
+ * `backups` are the group's backups from before `log` was marked. Resolves with undefined if another
+ * broker has added a backup meanwhile: neither would continue the other, which would look like a gap.
  */
 export async function upload(
   parts: UploadParts,
@@ -102,7 +102,7 @@ async function findBeginning(
   { log, before }: { readonly log: MarkedLog; readonly before: Backup | undefined },
 ): Promise<Beginning> {
   if (before !== undefined) {
-    // This broker may keep older files than the one that took the last backup.
+    // This broker may keep older files than the broker that took the last backup.
     const start = Math.max(log.start, before.start);
     const whole = chainsFrom(stored, (part) => part.start === start);
     if (before.keyId !== key?.id && log.hasEndOf(before)) {

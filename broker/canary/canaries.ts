@@ -51,7 +51,7 @@ export interface Assignment {
 /** One rule of one group. */
 interface Canary {
   readonly rule: CanaryRule;
-  /** When a consumer of the canary was last seen, by topic. At first: when somebody first asked. */
+  /** When a consumer of the canary was last seen, by topic. Initially the time of the first request. */
   readonly seenMs: Map<string, number>;
   /** When the members were last searched for a canary, by topic. */
   readonly lookedMs: Map<string, number>;
@@ -89,7 +89,7 @@ export class Canaries {
     return versionOfClient(this.findRule(group), clientId ?? '');
   }
 
-  /** The members among which a consumer of this version divides the queues; all for undefined. */
+  /** The members that share the queues with a consumer of `version`; all members for undefined. */
   membersOf(group: string, version: ConsumerVersion | undefined): Member[] {
     const members = [...(this.#parts.consumers.find(group)?.members.values() ?? [])];
     const rule = this.findRule(group);
@@ -167,7 +167,7 @@ export class Canaries {
     this.#byGroup.delete(group);
   }
 
-  /** For a change of this broker's role: the times in which nobody asked here say nothing. */
+  /** Called when this broker's role changes: silence during the former role proves nothing. */
   restartTimeouts(): void {
     for (const { seenMs } of this.#byGroup.values()) seenMs.clear();
   }

@@ -1,11 +1,12 @@
 /**
  * Pulls and commits of groups that have a canary, or had one and have not caught up yet.
  *
- * The broker decides where a consumer reads: one that would skip messages is set back, and one that
- * asks for consumed messages is moved forward. This also replaces the checks of `lost-offsets.ts`.
- * The saved `VersionOffsets` of a topic tell the next master to do the same, so no message is passed
- * before they are safe, and only a master begins them. They are removed when the group has consumed all that was stored at the end of
- * the canary. All else is in memory, and its loss only sets consumers back.
+ * The broker decides where a consumer reads. It sets back a consumer that would skip messages, and
+ * moves forward a consumer that asks for consumed messages. This also replaces the checks of
+ * `lost-offsets.ts`. The saved `VersionOffsets` of a topic tell the next master to do the same. So no
+ * message is passed until they are safe, and only a master creates them. They are removed when the
+ * group has consumed all that was stored at the end of the canary. All else is in memory, and its loss
+ * only sets consumers back.
  */
 import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes, type WireFields } from '../../protocol/mod.ts';
@@ -79,7 +80,7 @@ interface Move {
 /** What is known of one group in one topic, as long as its `VersionOffsets` are the same object. */
 interface Reading {
   readonly queues: Map<number, PulledQueue>;
-  /** Set while the `VersionOffsets` or a first commit are not safe; another object for each change. */
+  /** Set while the `VersionOffsets` or a first commit are not safe; a new object for each change. */
   unsafe?: object | undefined;
   /** After the end of the canary: the ends of the queues at that time. */
   ends?: readonly number[] | undefined;
@@ -93,7 +94,7 @@ export class CanaryPulls {
     this.#parts = parts;
   }
 
-  /** Undefined if pulls of the group are ordinary ones. Another value means another treatment. */
+  /** Undefined if the group's pulls are ordinary. When the value changes, so does their treatment. */
   findMode(group: string, topic: string): object | 'ending' | undefined {
     const { canaries, offsets } = this.#parts;
     return canaries.findRule(group) ?? (offsets.findVersions(topic, group) && 'ending');
@@ -104,7 +105,7 @@ export class CanaryPulls {
     return this.#findVersions(group, topic, undefined) !== undefined;
   }
 
-  /** For a change of this broker's role: the offsets that it has given may mean other messages now. */
+  /** Called when this broker's role changes: the offsets that it gave out may now mean other messages. */
   forgetReaders(): void {
     this.#readings = new WeakMap();
   }
@@ -118,8 +119,8 @@ export class CanaryPulls {
   }
 
   /**
-   * Undefined if the pull is an ordinary one. A promise: the pull must be repeated when it has resolved.
-   * Throws a `Failure` for an unknown client.
+   * Returns undefined for an ordinary pull, or a promise after which the pull must be repeated. Throws
+   * a `Failure` for an unknown client.
    */
   begin(place: GroupQueue, topic: Topic, pull: AskedPull): CanaryPull | Promise<void> | undefined {
     const { canaries, consumers, offsets, role } = this.#parts;
@@ -287,8 +288,8 @@ export class CanaryPulls {
 type LockOwners = Readonly<Record<ConsumerVersion, string | undefined>>;
 
 /**
- * Each version has its own lock on a queue. So when messages change their version, at the start and at
- * the end of a canary, the new consumer must wait until the former one has finished what it holds.
+ * Each version has its own lock on a queue. Messages change their version at the start and at the end
+ * of a canary. The new consumer must then wait until the former consumer has finished what it holds.
  */
 function mustWait(
   queue: PulledQueue,
@@ -306,13 +307,13 @@ function mustWait(
   );
 }
 
-/** A refusal would not do: a Java client asks the same slave until it gets a result. */
+/** A refusal would not work: a Java client asks the same slave until it gets a result. */
 function nothingAt(offset: number): CanaryPull {
   const move = { to: offset, status: 'OFFSET_FOUND_NULL' } as const;
   return { move, pauseMs: PAUSE_MS_MAX, waitMsMax: 0, noteAnswer: () => undefined };
 }
 
-/** With `vipChannelEnabled`, a client commits at the port that takes no pulls. Then its host must tell. */
+/** With `vipChannelEnabled`, a client commits at a port without pulls. Its host then identifies it. */
 function findPuller(queue: PulledQueue | undefined, sender: ServerConnection): string | undefined {
   const isSecond = sender.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false;
   const [first, ...others] = [...(queue?.readers ?? [])].filter(({ connection }) =>

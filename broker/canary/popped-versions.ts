@@ -1,8 +1,8 @@
 /**
  * The two versions in one queue of a POP group with a canary, for one pop.
  *
- * The position of the group is that of the version that is behind, so every message before it was
- * popped. The version that is ahead is only noted beside it. If that note is lost, messages come twice,
+ * The group's position is that of the version that is behind, so every earlier message was popped. The
+ * offset of the version that is ahead is only an extra note. If that note is lost, messages come twice,
  * but none is skipped. An ordered group needs no note, because neither version passes the other.
  */
 import {

@@ -16,15 +16,15 @@ import type { GroupQueue } from '../offsets/group-queue.ts';
 /** Two versions, each with a former and a new owner of the queue, and some that have ended. */
 const READERS_MAX = 8;
 
-/** What one client was given. Each pull replaces it, so that a late answer to an earlier one is void. */
+/** What one client was given. Each pull replaces it, so a late answer to an earlier pull is ignored. */
 export interface Reader {
   readonly clientId: string;
   readonly connection: ServerConnection;
-  /** It has got all unconsumed messages of each version before this offset. */
+  /** The client has got all unconsumed messages of each version before this offset. */
   readonly given: Record<ConsumerVersion, number>;
-  /** When it last got messages. */
+  /** When the client last got messages. */
   givenMs: number;
-  /** It was set back from this offset, but may keep its messages and commit their offsets for a while. */
+  /** The client was set back from this offset, but may still commit its old messages for a while. */
   stale: { readonly from: number; readonly untilMs: number } | undefined;
 }
 
@@ -38,7 +38,7 @@ export class PulledQueue {
   readonly stored: ConsumeQueue;
   readonly #parts: QueueParts;
   readonly #versions: VersionOffsets;
-  /** The longest silent first. */
+  /** The reader that has been silent longest comes first. */
   readonly #readers = new Map<string, Reader>();
 
   constructor(
@@ -64,7 +64,7 @@ export class PulledQueue {
     return Math.max(committed, this.#versions[version].get(queueId) ?? 0, this.stored.servedFrom);
   };
 
-  /** Notes a pull from `offset`: the client has nothing of what it was given from there on. */
+  /** Notes a pull from `offset`: the client has dropped all that it was given from there on. */
   beginPull(clientId: string, connection: ServerConnection, offset: number): Reader {
     const former = this.#readers.get(clientId);
     const { stable = 0, canary = 0 } = former?.given ?? {};
@@ -82,7 +82,7 @@ export class PulledQueue {
     return offset > Math.max(given[version], this.positionOf(version));
   }
 
-  /** Whether the reader has not committed all that it was given of the version. */
+  /** Whether the reader has messages of the version that it has not committed. */
   holds({ given }: Reader, version: ConsumerVersion): boolean {
     return given[version] > this.positionOf(version);
   }

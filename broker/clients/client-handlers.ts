@@ -105,7 +105,7 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
 
     LOCK_BATCH_MQ: ({ body }) => {
       const { consumerGroup, clientId, mqSet } = lockRequest.decode(body);
-      // Real consumers join their group first. Half of the table is kept for them.
+      // Real consumers join their group first. Half of the lock table is reserved for such consumers.
       const allowed = parts.locksMax / (consumers.find(consumerGroup) === undefined ? 2 : 1);
       const sizeMax = Math.min(
         allowed,

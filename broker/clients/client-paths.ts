@@ -18,7 +18,7 @@ export function countPaths(members: Iterable<Member>, groupListenPort: number) {
   return { direct: direct.size, relayed: relayed.size };
 }
 
-/** `connection`, and those that its client was sent away from. */
+/** Returns `connection`, and the connections that its client was sent away from. */
 export function connectionsOfClient(
   members: Iterable<Member> | undefined,
   connection: ServerConnection,

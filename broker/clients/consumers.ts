@@ -34,9 +34,9 @@ export interface ConsumerGroup {
    * must have the same one.
    */
   readonly fingerprints: Map<ServerConnection, number>;
-  /** The topics of each member. They may differ, and `subscriptions` has only the last heartbeat's. */
+  /** The topics of each member. `subscriptions` has only the topics of the last heartbeat. */
   readonly memberTopics: Map<ServerConnection, readonly string[]>;
-  /** The members that broadcast; `messageModel` is only that of the last heartbeat. */
+  /** The members that broadcast. `messageModel` shows only the model of the last heartbeat. */
   readonly broadcasting: Set<ServerConnection>;
 }
 
@@ -57,7 +57,7 @@ export interface Joining {
   readonly consumeType: ConsumeType;
   readonly messageModel: MessageModel;
   readonly consumeFromWhere: ConsumeFromWhere;
-  /** Undefined if they have not changed since the last heartbeat. */
+  /** Undefined if the subscriptions have not changed since the last heartbeat. */
   readonly subscriptions: readonly Subscription[] | undefined;
 }
 

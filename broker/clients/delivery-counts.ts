@@ -29,7 +29,7 @@ export class DeliveryCounts {
   slowestMs = 0;
   readonly #pairs = new Map<string, Map<string, Delivered>>();
   #pairCount = 0;
-  /** For the same deliveries. Undefined without tracing. */
+  /** Creates spans for the same deliveries. Undefined without tracing. */
   readonly spans: MessageSpans | undefined;
 
   constructor(spans?: MessageSpans) {

@@ -1,6 +1,6 @@
 /**
- * What a request to create or change a group means. It replaces the settings, but its attributes are
- * changes, like those of a topic: attributes that it does not name stay.
+ * What a request to create or change a group means. The request replaces the settings. But its
+ * attributes are changes, as for a topic: attributes that the request does not name stay.
  *
  * Unlike in RocketMQ, a name without a sign sets the attribute. So a program can read a group's
  * settings, change one, and send them all back.

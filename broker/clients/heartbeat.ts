@@ -26,7 +26,7 @@ export function joiningOf(consumer: ConsumerData, isBrief: boolean): Joining {
   };
 }
 
-/** From the properties of a Java consumer's running info. Throws a `Failure` for wrong ones. */
+/** Reads the properties of a Java consumer's running info. Throws a `Failure` if they are wrong. */
 export function joiningOfProperties(groupName: string, properties: Properties): Joining {
   const stated = {
     groupName,
@@ -37,7 +37,7 @@ export function joiningOfProperties(groupName: string, properties: Properties): 
   return joiningOf(consumerData.decode(Buffer.from(JSON.stringify(stated))), true);
 }
 
-/** The id that a Java client makes of these settings. Undefined if it does not report them. */
+/** The id that a Java client derives from these settings. Undefined if the settings are missing. */
 export function findClientId(properties: Properties): string | undefined {
   const [host, instance] = [properties.get('clientIP'), properties.get('instanceName')];
   if (host === undefined || instance === undefined) return undefined;

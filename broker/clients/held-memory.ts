@@ -1,8 +1,8 @@
 /**
- * The memory of waiting pulls and pops, which depends on their filters. The last quarter is for
- * connections with few. A request that gets none is answered at once.
+ * The memory of waiting pulls and pops, which depends on their filters. The last quarter is reserved
+ * for connections that use little. A request that gets no memory is answered at once.
  *
- * A tenant gets three quarters of the memory and of the places that the others leave.
+ * A tenant gets at most three quarters of the memory and of the places that all others leave free.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
@@ -15,7 +15,7 @@ const OWN_BYTES = 1_048_576;
 /** A tenant may have this many times what is still free. */
 const TENANT_FACTOR = 3;
 
-/** What a tenant has, or what another connection has of the last quarter. */
+/** What a tenant holds, or what a connection without a tenant holds of the last quarter. */
 export interface Share {
   bytes: number;
   count: number;
@@ -25,7 +25,7 @@ export class HeldMemory {
   readonly #bytesMax: number;
   readonly #noteRefusal: NoteRefusal;
   readonly #shares = new WeakMap<object, Share>();
-  /** For the first three quarters. */
+  /** The shared count for the first three quarters of the memory. */
   readonly #common: Share = { bytes: 0, count: 0 };
   #bytes = 0;
   /** Port to `limits/`. */

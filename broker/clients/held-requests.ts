@@ -1,9 +1,9 @@
 /**
- * Long polling, for pulls, pops, notifications and pops of lite topics. A request that found nothing
- * is held until its owner releases it, its time is up, or its client leaves. The owner decides only
- * what wakes it.
+ * Long polling, for pulls, pops, notifications and pops of lite topics. A request that found nothing is
+ * held until its owner releases it, its time is up, or its client leaves. The owner decides only what
+ * wakes the request.
  *
- * The number and the memory of held requests are bounded; a further one must be answered at once.
+ * The number and the memory of held requests are bounded; a further request must be answered at once.
  * Requests with the same deadline share a timer.
  */
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -13,12 +13,12 @@ import type { HeldMemory, Share } from './held-memory.ts';
 export type ClientConnection = Pick<ServerConnection, 'closed' | 'remote'>;
 
 export abstract class HeldRequest {
-  /** Only `HeldRequests` writes these two. */
+  /** Only `HeldRequests` writes these two fields. */
   deadline: Deadline<HeldRequest> | undefined = undefined;
   share: Share | undefined = undefined;
 
   abstract get connection(): ClientConnection;
-  /** Its memory while it is held. */
+  /** The memory that the request needs while it is held. */
   abstract get heldBytes(): number;
   /** Answers without further waiting. It is also called when the connection has closed. */
   abstract giveUp(): void;
@@ -47,7 +47,7 @@ export class HeldRequests<T extends HeldRequest> {
   readonly #byConnection = new WeakMap<ClientConnection, Set<T>>();
   #count = 0;
 
-  /** `onReleased` removes a request from what wakes it. */
+  /** `onReleased` removes a request from whatever would wake it. */
   constructor(parts: HoldingParts, countMax: () => number, onReleased: (request: T) => void) {
     this.#parts = parts;
     this.#countMax = countMax;
@@ -58,7 +58,7 @@ export class HeldRequests<T extends HeldRequest> {
     return this.#count;
   }
 
-  /** A copy. */
+  /** Returns a copy of the list. */
   all(): T[] {
     return [...this.#deadlines.values()].flatMap(({ requests }) => [...requests]);
   }
@@ -95,7 +95,7 @@ export class HeldRequests<T extends HeldRequest> {
     this.#onReleased(request);
   }
 
-  /** The connection has closed, or its client is sent to another one. */
+  /** The connection has closed, or its client is sent to another connection. */
   giveUpOn(connection: ClientConnection): void {
     this.#giveUp(this.#byConnection.get(connection) ?? []);
   }

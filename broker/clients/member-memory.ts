@@ -1,6 +1,6 @@
 /**
- * Bounds the memory for what heartbeats register: members of groups and their subscriptions. Above
- * the bound, the connection that has registered the most loses all of it.
+ * Bounds the memory for what heartbeats register: members of groups and their subscriptions. Above the
+ * bound, the connection that has registered the most loses all its registrations.
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal, ServerConnection } from '../../remoting/mod.ts';
@@ -45,7 +45,7 @@ export class MemberMemory {
   /** Call it after each heartbeat. Throws a `Failure` if this connection has to go. */
   count({ clientId, connection }: Member, heartbeat: Buffer): void {
     const { consumers, producers } = this.#parts;
-    // A count visits all groups of the connection, so many small heartbeats share one.
+    // Counting visits all groups of the connection, so many small heartbeats share one count.
     const added =
       (this.#uncounted.get(connection) ?? 0) + heartbeat.length * (MEMBER_BYTES / GROUP_TEXT_BYTES);
     const isDue = added >= this.#shares.bytesOf(connection) / 8;

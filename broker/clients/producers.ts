@@ -25,7 +25,7 @@ export class Producers {
   readonly #clients = new Map<string, Map<string, ServerConnection>>();
   readonly #ids = new WeakMap<ServerConnection, Set<string>>();
   readonly #transactionTopics = new WeakMap<ServerConnection, Set<string>>();
-  /** The same by user and client id, the oldest first. A client that connects again gets them back. */
+  /** Transaction topics of clients that left, by user and id, oldest first. Kept for a reconnect. */
   readonly #leftTopics = new Map<string, Set<string>>();
   /** The user of each connection's last heartbeat; empty if it was not verified. */
   readonly #userNames = new WeakMap<ServerConnection, string>();
@@ -98,7 +98,7 @@ export class Producers {
     return members && [...members.values()];
   }
 
-  /** Any user can join any group. Only the owner of a transaction learns of it. */
+  /** Any user can join any group, so only the owner of a transaction is asked about it. */
   findDeciders(group: string, half: PropertyLookup): readonly Member[] {
     return (this.find(group) ?? []).filter(({ connection }) =>
       this.owners.mayGetCheck(this.#userOf(connection), half),

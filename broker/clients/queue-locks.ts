@@ -21,7 +21,7 @@ const LOCKS_A_TURN = 2000;
 
 interface LockOptions {
   readonly sizeMax: number;
-  /** That of the owner. */
+  /** The version of the lock's owner. */
   readonly version: ConsumerVersion;
 }
 
@@ -66,8 +66,8 @@ export class QueueLocks {
   }
 
   /**
-   * Locks the queues that are free, expired or already held by `owner`; returns all that `owner`
-   * now holds of them. The table does not grow beyond `sizeMax`.
+   * Locks the queues that are free, expired or already held by `owner`. Returns the requested queues
+   * that `owner` now holds. The table does not grow beyond `sizeMax`.
    */
   lock(
     group: string,

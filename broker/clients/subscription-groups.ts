@@ -33,7 +33,7 @@ export class SubscriptionGroups {
   /** Whether there are changes that `subscriptionGroup.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<SubscriptionGroupConfig>;
-  /** Ports to `limits/`. The first two throw a `Failure`. */
+  /** Ports to `limits/`. The first two functions throw a `Failure`. */
   requireOfTenants: (wanted: readonly WantedGroup[]) => void = () => undefined;
   requireForbiddable: (group: string, topic: string) => void = () => undefined;
   onChange: (group: string) => void = () => undefined;
@@ -75,7 +75,7 @@ export class SubscriptionGroups {
     return created;
   }
 
-  /** Throws a `Failure` if an administrator may not create the new ones among these groups. */
+  /** Throws a `Failure` if an administrator may not create the wanted groups that are new. */
   requireRoom(wanted: readonly WantedGroup[]): void {
     this.requireOfTenants(wanted);
     const fresh = wanted
@@ -138,7 +138,7 @@ export class SubscriptionGroups {
   /** On a slave that polls: takes over the version of the master's table. */
   adoptVersion(version: DataVersion): void {
     if (isSameVersion(version, this.#version)) return;
-    // Pulls check their group again when this is another object.
+    // Pulls check their group again when the version is a new object.
     this.#version = { ...version };
     this.isUnsaved = true;
   }

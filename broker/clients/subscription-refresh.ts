@@ -1,9 +1,9 @@
 /**
  * Asks a consumer what its missing heartbeat would have said. Otherwise its pulls would be refused
- * until the next one, for up to 30 seconds. A Java client leaves out the heartbeat
+ * until the next heartbeat, for up to 30 seconds. A Java client leaves out the heartbeat
  *
  * - on a new connection, if it knows the broker by a name;
- * - after a rebalance, which gives its subscriptions a new version, if another is on its way.
+ * - after a rebalance, which gives its subscriptions a new version, if another heartbeat is on its way.
  *
  * An answer adds only topics that the client has pulled, because only those have passed the access
  * check. Bound: one question for each connection and existing group.
@@ -48,7 +48,7 @@ export class SubscriptionRefresh {
     this.#parts = parts;
   }
 
-  /** For a pull that the subscription of its group has served: other members may have made it. */
+  /** Asks if the connection is no member: its pull may have used another member's subscription. */
   askIfStranger(reading: Reading, connection: ServerConnection): void {
     const members = this.#parts.consumers.find(reading.group)?.members;
     if (members?.has(connection) === false) void this.ask(reading, connection);
@@ -87,7 +87,7 @@ export class SubscriptionRefresh {
       if (answer.code !== responseCodes.SUCCESS || connection.closed) return false;
       return this.#take(answer, group, topics, connection);
     } catch (error) {
-      // This contains a bug. The next heartbeat says the same as the answer.
+      // `refusalFor` contains a bug. The next heartbeat brings the same data as the lost answer.
       if (!(error instanceof NetworkError)) {
         connection.refusalFor('the answer of a consumer', error);
       }

@@ -28,7 +28,7 @@ export class NameServerList {
     return this.#findSource() === undefined ? this.#config.namesrvAddr : this.#found;
   }
 
-  /** Like `addresses`, but searches if none is known yet. */
+  /** Like `addresses`, but searches if no address is known yet. */
   async find(): Promise<readonly Address[]> {
     return this.addresses.length > 0 ? this.addresses : ((await this.#findSource()?.find()) ?? []);
   }

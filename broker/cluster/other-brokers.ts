@@ -2,7 +2,7 @@
  * Asks other brokers about the parts of logical queues that they hold. Their addresses come from the
  * name servers, and are looked up again after a broker did not answer.
  *
- * The client is made when it is first needed: most brokers have none.
+ * The client is created when it is first needed, which on most brokers is never.
  */
 import {
   brokerMemberGroupAnswer,
@@ -108,7 +108,7 @@ export class OtherBrokers {
     return address;
   }
 
-  /** What `find` returns for the route of a name server; the first that knows it counts. */
+  /** The result of `find` for the route from the first name server that has one. */
   #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
     const { client } = this;
     const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;

@@ -1,8 +1,8 @@
 /**
- * Creates the parts of a broker and connects them, but does not start them. Only the files that
- * combine parts see `BrokerParts`; each part gets its dependencies by name (`tools/tidy/bags.ts`).
+ * Creates the parts of a broker and connects them, but does not start them. Only the files that combine
+ * parts see `BrokerParts`; each part gets its dependencies by name (`tools/tidy/bags.ts`).
  *
- * Where a lower part must call a higher one, it gets a function, and its interface calls that a port.
+ * Where a lower part must call a higher part, it gets a function. Such a function is called a port.
  */
 
 import { type MetricsRegistry, meter, showInternalErrors } from '../../metrics/mod.ts';
@@ -467,8 +467,8 @@ function keepLogFor(store: MessageStore, { group, logTables }: Core, delivery: D
 }
 
 /**
- * They start in this order and stop in the reverse one: all need the tables of the journal, and POP
- * reads the state of the timers.
+ * These services start in this order and stop in reverse order: all need the tables of the journal, and
+ * POP reads the state of the timers.
  */
 function runWithRole(core: Core, delivery: Delivery): void {
   const { role, replication } = core.group;

@@ -256,7 +256,7 @@ function createClients(
   role.onChange(() => {
     canaries.restartTimeouts();
     if (!role.isMaster || config.groupListenPort === 0) return;
-    // Their pulls may wait at a silent former master. A rebalance calls it, and gives that connection up.
+    // Pulls may wait at a silent former master. A rebalance makes clients call it and then disconnect.
     for (const group of consumers.all()) rebalances.changed(group);
   });
   const producers = new Producers(new Owners(config, users));

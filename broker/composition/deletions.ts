@@ -75,11 +75,11 @@ export async function forgetGroup(
   );
 }
 
-/** A group counts for its tenant while it has this topic. Only a person deletes its dead letters. */
+/** A group counts for its tenant while its retry topic exists. Only a person deletes its dead letters. */
 function removeRetriesOfTenant(parts: BrokerParts, group: string): void {
   const { accounts, offsets, topics } = parts.tables;
   const retries = accounts.findOwner(group) && topics.find(retryTopic(group));
-  // The name may also be that of another group's POP retries.
+  // The POP retry topic of another group may have the same name.
   if (retries === undefined || offsets.hasOthers(retries.name, group)) return;
   topics.remove(retries.name);
   forgetTopic(parts, retries);
@@ -90,7 +90,7 @@ function removePopRetries(parts: BrokerParts, group: string, topic: string): voi
   const ambiguous = popRetryTopicV1(group, topic);
   for (const name of [popRetryTopic(group, topic), ambiguous]) {
     const retries = topics.find(name);
-    // A name with `_` may also be that of another group's retry topic.
+    // If the name contains `_`, the retry topic of another group may have the same name.
     const isShared =
       offsets.hasOthers(name, group) ||
       (name === ambiguous && groups.peek(`${group}_${topic}`) !== undefined);

@@ -1,8 +1,8 @@
 /**
  * Gauges whose values exist anyway and are read at each scrape.
  *
- * Those with a value for each topic, group or client are generators, so that the scrape can pause
- * between any two. They yield `undefined` for work that gives no value.
+ * Gauges with a value for each topic, group or client are generators, so that the scrape can pause
+ * between any two values. They yield `undefined` for work that gives no value.
  */
 
 import type { HistogramSeries } from '../../metrics/mod.ts';
@@ -58,7 +58,7 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
 
 type Out = Pick<Delivered, 'topic' | 'group' | 'messages' | 'bytes'>;
 
-/** RocketMQ's other queues of requests: a broker here handles each request as it comes. */
+/** RocketMQ's other request queues. This broker has none: it handles each request as it comes. */
 const withoutQueue = [
   'ack',
   'admin',

@@ -60,7 +60,7 @@ export async function openLight(
   return light;
 }
 
-/** Adds their requests, and takes those of `ordinary` that name a light queue. */
+/** Adds the requests of light queues, and takes over the `ordinary` requests that name one. */
 export function withLightQueues(
   light: LightService,
   otherBrokers: OtherBrokers,

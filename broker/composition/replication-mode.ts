@@ -16,7 +16,7 @@ const NEW_ROLE_MS = 300;
 export interface ReplicaGroup {
   readonly role: BrokerRole;
   readonly replication: Replication;
-  /** The same object without elections, for what only such a group has. */
+  /** The same object, only in a group without elections, for the features that only such a group has. */
   readonly configured?: Replication<ConfiguredRoles>;
   /** Only a group with controllers can have a second site. */
   readonly site?: Site;

@@ -390,10 +390,7 @@ export function takeOverSettings(
   followSettings(parts, registration, Object.keys(changes));
 }
 
-/**
- * Applies changed settings. Most settings are read when they are needed; only these must be passed
- * on.
- */
+/** Applies changed settings. Most settings are read on each use; only these few must be passed on. */
 function followSettings(
   { config, sending, store, storing, tables }: BrokerParts,
   registration: Registration,

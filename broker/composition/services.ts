@@ -48,7 +48,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       stop: () => saveMetadata(parts),
     },
     journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
-    // Their last save waits until the store has synced the delivered messages.
+    // The last save of these files waits until the store has synced the delivered messages.
     timerFiles: { after: ['journal'], start: () => timers?.open(), stop: () => timers?.close() },
     logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
     statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
@@ -80,8 +80,8 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       start: () => (replication.hasRole ? registration.start() : undefined),
       stop: () => registration.stop(),
     },
-    // These stop before the first step that waits: their clients get an answer at once, and they
-    // store no more messages that `pendingAnswers` would have to wait for.
+    // These services stop before the first step that waits: their clients get an answer at once, and
+    // they store no more messages that `pendingAnswers` would have to wait for.
     coldReads: { after: ['registration'], stop: () => coldReads.stop() },
     pop: { after: ['registration'], stop: () => void pop.finish() },
     // A pull that long polling releases may then wait for the limit of cold reads.
@@ -113,7 +113,7 @@ function table<Name extends string>(services: Services<Name>): Services<Name> {
   return services;
 }
 
-/** The last export has what happens during the stop. */
+/** The last export includes what happens during the stop. */
 function exportsOf({ metricExport, storing }: BrokerParts) {
   const running = [metricExport, storing.intake.spans].filter((one) => one !== undefined);
   const stop = async (): Promise<void> =>

@@ -51,7 +51,7 @@ export class DelayProgress {
     this.#hasMoved = true;
   }
 
-  /** The log has copies of all messages of the level below `offset`, but may still lose them. */
+  /** The log has copies of all messages of the level below `offset`, but may still lose the copies. */
   noteAppended(level: number, offset: number): void {
     if ((this.#appended.get(level) ?? this.next(level)) === offset) return;
     this.#appended.set(level, offset);

@@ -23,7 +23,7 @@ export interface Destination {
   readonly properties: Buffer;
 }
 
-/** The first offset from `from` on whose message may be in the log. Ask `isIntact` before passing it. */
+/** The first offset at or after `from` whose message may be in the log. Skip it only if `isIntact`. */
 export function firstWaiting(
   store: Pick<MessageStore, 'minOffset'>,
   queue: ConsumeQueue,

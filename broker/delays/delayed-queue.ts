@@ -141,7 +141,7 @@ export class DelayedQueue {
     }
   }
 
-  /** Those that one turn may need. */
+  /** Loads the entries that one turn may need. */
   #loadsEntries(queue: ConsumeQueue): boolean {
     const read = (): void => {
       const first = queue.isRemoved
@@ -162,7 +162,7 @@ export class DelayedQueue {
     );
   }
 
-  /** Undefined after a bug. The next master would meet it too, so it must not end this one. */
+  /** Returns undefined after a bug. The next master would hit it too, so it must not end this broker. */
   #attempt(offset: number, logOffset: number, route: Route): number | undefined {
     try {
       return this.#copy(offset, logOffset, route);
@@ -205,7 +205,7 @@ export class DelayedQueue {
     return 0;
   }
 
-  /** The message, or how long it must wait. */
+  /** Returns the message if it is due, or else how long it must wait. */
   #findDue(offset: number, logOffset: number, entryMs: number): RecordView | undefined | number {
     const message = this.#parts.store.coldReader.isCold(logOffset)
       ? this.#findIfLoaded(offset, logOffset)
@@ -223,7 +223,7 @@ export class DelayedQueue {
     );
   }
 
-  /** Undefined also if a changed entry leads to another message. */
+  /** Also returns undefined if a damaged entry leads to another message. */
   #find(offset: number, logOffset: number): RecordView | undefined {
     const message = this.#reader.find(logOffset);
     const isIts = message?.queueOffset === offset && message.queueId === this.#level - 1;

@@ -1,10 +1,9 @@
 /**
- * Finds messages that have waited for their full delay, independently of the wall clock. If the
- * clock is set back, it would hold messages for that much longer, because store times never go
- * back.
+ * Finds messages that have waited for their full delay, independently of the wall clock. A clock that
+ * is set back would hold messages for that much longer, because store times never go back.
  *
- * It records the end of the queue. One delay later, all messages before that end have waited long
- * enough. So a message is held for at most two delays, and none is delivered early.
+ * This class records the end of the queue. One delay later, all messages before that end have waited
+ * long enough. So a message is held for at most two delays, and none is delivered early.
  */
 import type { Clock } from '../../runtime/mod.ts';
 

@@ -19,11 +19,11 @@ import { VoteFile } from './vote-file.ts';
 
 const ELECTION_TICKS = 40;
 const HEARTBEAT_TICKS = 4;
-/** Without a master for so long, the log says what the group waits for. */
+/** After this long without a master, the broker logs what the group waits for. */
 const WARN_TICKS = 5 * ELECTION_TICKS;
-/** Then a broker is fit without its snapshot: a master that cannot send it must see a rival. */
+/** After this, a broker is fit without its snapshot: a master that cannot send it needs a rival. */
 const INSTALL_TICKS_MAX = 2 * ELECTION_TICKS;
-/** A new group begins with the seconds since then as its term. Epochs have 31 bits. */
+/** The first term of a new group is the number of seconds since this time. Epochs have 31 bits. */
 const TERMS_BEGIN_MS = Date.UTC(2020, 0);
 const STAND_BACK_MS = 300_000;
 const POLL_MS = 2;
@@ -43,10 +43,10 @@ export class DledgerElections implements Elections {
   readonly #unsaved: SampledWarning;
   readonly #noMaster: SampledWarning;
   readonly #tickMs: number;
-  /** By its file; the settings later show the elected role. */
+  /** The role in the broker's file. The settings later show the elected role. */
   readonly #wasSlave: boolean;
   #isStarted = false;
-  /** Until then, this broker becomes the master only if no other does. */
+  /** Until this time, this broker becomes the master only if no other broker does. */
   #standsBackUntilMs = Number.NEGATIVE_INFINITY;
   /** The term of the leader that this broker is or follows; undefined without one. */
   #termOfRole: number | undefined;
@@ -101,7 +101,7 @@ export class DledgerElections implements Elections {
 
   async listen(open: OpenPort): Promise<void> {
     const take = (message: StreamMessage): void => {
-      // It neither votes nor wins, but campaigns: the answers tell it where to ask for the repair.
+      // This broker neither votes nor wins, but campaigns: the answers show whom to ask for the repair.
       if (this.#replication.store.damagedTail.isOpen && message.kind !== 'heartbeat') return;
       this.#run(() => this.#raft.step(message));
     };
@@ -120,7 +120,7 @@ export class DledgerElections implements Elections {
   async elect(successor?: number): Promise<ElectionResult> {
     const { clock } = this.#replication.runtime;
     const id = this.#members.find(({ brokerId }) => brokerId === successor)?.id;
-    // Otherwise it could win again. If it is preferred, it would get the group back.
+    // Otherwise this broker could win again. If it is preferred, it would get the group back.
     if (id === undefined) this.#standsBackUntilMs = clock.monotonicMs() + STAND_BACK_MS;
     this.#run(() => this.#raft.stepDown(id));
     // The successor may need the vote of this broker, even if it is about to stop.
@@ -177,7 +177,7 @@ export class DledgerElections implements Elections {
     const { appendedEnd } = this.#replication.store;
     const last = appendedEnd === 0 ? undefined : this.#replication.epochs.at(appendedEnd - 1);
     const lastTerm = last?.epoch ?? PLAIN_EPOCH;
-    // Of equal plain logs the master's wins: a slave may lack its first files and newest tables.
+    // Among equal plain logs, the master's wins: a slave may lack its first files and newest tables.
     const losesTie = this.#wasSlave && lastTerm === PLAIN_EPOCH && appendedEnd > 0;
     return { lastIndex: appendedEnd - Number(losesTie), lastTerm };
   }

@@ -12,7 +12,7 @@ import { askForRecord } from './record-source.ts';
 
 /** Readers wait for about this many seconds for a broker that does not answer. */
 const ATTEMPTS_MAX = 60;
-/** Between the attempts after that. */
+/** The pause between attempts after `ATTEMPTS_MAX`. */
 const PAUSE_MS = 60_000;
 const NO_COPY =
   'No other broker has given the messages that a compacted queue lacks: consumers skip them. Start a broker that has them, or send the keys again';
@@ -73,7 +73,7 @@ async function copyFrom(replication: Replication, address: string): Promise<void
   const body = await askForRecord(replication, address, offset);
   source.requireWanted();
   if (store.rawLog.copyForRepair(offset)?.equals(body) !== true) return;
-  // It may have removed values because of messages that an election has given up.
+  // That broker may have removed values because of messages that an election has given up.
   const queues = offer.queues.filter(
     ({ queueId, reliedEnd, topic }) =>
       store.compaction.has(topic) && reliedEnd <= store.topic(topic).queue(queueId).nextOffset,

@@ -5,7 +5,7 @@
  *     brokerIdentity:       cluster#broker name#id
  *     brokerIdentity-temp:  cluster#broker name#id#check code
  *
- * The second one is written before the id is applied for. So a broker that stops in between asks for
+ * The second file is written before the id is applied for. So a broker that stops in between asks for
  * the same id again, and the check code proves that it is the same broker.
  */
 import { syncStateSet } from '../../protocol/bodies/mod.ts';
@@ -18,7 +18,7 @@ import type { Site } from '../site/site.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 
-/** If its id is in use for this many heartbeat timeouts, the user is no earlier process of its own. */
+/** If the id stays in use for this many heartbeat timeouts, its user is not this broker's old process. */
 const CONFLICT_TIMEOUTS = 3;
 /** The controllers have lost their state, or this broker was removed from the group. */
 const UNKNOWN = [
@@ -145,7 +145,7 @@ export class ControllerRegistration {
     }
   }
 
-  /** The highest one of the other groups at this site. */
+  /** The highest generation among the other groups at this site. */
   async askForGeneration(): Promise<number> {
     const header = { ...this.header, withGeneration: true };
     const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
@@ -169,7 +169,7 @@ export class ControllerRegistration {
     if (lead > 0) state.note({ seen: { masterEpoch, setEpoch } });
   }
 
-  /** The most brokers that were in sync together, unless some were removed from the group since. */
+  /** Notes the most brokers ever in sync together, unless some were removed from the group since. */
   #noteGroupSize(inSyncCount: number, replicaCount?: number): void {
     const { requiredCopies, state } = this.#replication;
     // Controllers without a history do not know all brokers yet, and older ones do not count them.
@@ -220,7 +220,7 @@ export class ControllerRegistration {
     for (const end of ['-temp', '']) await this.#replication.runtime.disk.remove(this.#path + end);
   }
 
-  /** Nothing if the file is from another group. */
+  /** Returns an empty list if the file is from another group. */
   #read(path: string): [id?: number, checkCode?: string] {
     const { config, runtime } = this.#replication;
     const [cluster, name, id = '', checkCode = ''] = readText(runtime.disk, path).trim().split('#');

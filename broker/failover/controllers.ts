@@ -1,6 +1,6 @@
 /**
  * The client for the controllers: finds their leader and sends requests to it. While the leader does
- * not answer this broker, requests and heartbeats go to it through the other controllers.
+ * not answer this broker, the other controllers relay requests and heartbeats to the leader.
  */
 import { brokerNames, brokerReplicas } from '../../protocol/bodies/mod.ts';
 import { controllerRequests, FOR_LEADER, responseCodes } from '../../protocol/mod.ts';
@@ -36,8 +36,8 @@ export class Controllers {
   readonly #canFence = new Map<string, boolean>();
 
   /**
-   * `client` closes a connection whose answer is late, and controllers take a broker without
-   * connections for dead. So heartbeats also go through `steady`, which asks nothing.
+   * `client` closes a connection whose answer is late, and controllers consider a broker without
+   * connections dead. So heartbeats also go through `steady`, which waits for no answers.
    */
   constructor(replication: Pick<Replication, 'client' | 'config' | 'createClient'>) {
     this.#client = replication.client;
@@ -64,7 +64,7 @@ export class Controllers {
     }
   }
 
-  /** Any of them may hold the next election. */
+  /** Any controller may hold the next election. */
   get canAllFence(): boolean {
     return this.#config.controllerAddr.every((it) => this.#canFence.get(formatAddress(it)));
   }
@@ -74,7 +74,7 @@ export class Controllers {
     for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
-        // One that is down must not slow the senders. If it is old, the replicas warn it.
+        // A controller that is down must not slow the senders. If it is old, the replicas warn it.
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }
@@ -101,7 +101,7 @@ export class Controllers {
     }
   }
 
-  /** Uses the first answer that shows a way. An isolated controller names no leader, or is late. */
+  /** Uses the first answer that leads to a leader. An isolated controller names none, or is late. */
   async #findRoute(): Promise<Route> {
     const answers = this.#config.controllerAddr.map(async (controller): Promise<Route> => {
       const address = formatAddress(controller);

@@ -1,6 +1,6 @@
 /**
  * Elections by controllers (`enableControllerMode`): the broker registers, sends heartbeats, and turns
- * their decisions into events. While none can be reached, it keeps its role.
+ * the controllers' decisions into events. While it reaches no controller, it keeps its role.
  */
 import { brokerRequests, controllerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
@@ -56,15 +56,15 @@ export class ControllerElections implements Elections {
   readonly #registration: ControllerRegistration;
   /** The last epoch for which this broker was elected while too few brokers had room. */
   #fullEpoch: number | undefined;
-  /** As they were last known since this broker was elected: the controllers may be away later. */
+  /** The other brokers as last known since this broker's election: the controllers may be down later. */
   #others: Others;
   #ignoredEpoch = -1;
-  /** It had a role when the controllers stopped knowing it, and has no new one yet. */
+  /** This broker had a role when the controllers forgot it, and has no new role yet. */
   #isDetached = false;
   #isSyncing = false;
   /** The last warning about the controllers, while it still holds. */
   #warning: string | undefined;
-  /** The replicas that a name server knows. Only a master that none knows asks them. */
+  /** The replicas that a name server knows. A master asks them only if no name server knows it. */
   #listed: readonly number[] = [];
   #full: readonly number[] = [];
 
@@ -162,7 +162,7 @@ export class ControllerElections implements Elections {
     }
   }
 
-  /** The live replica in sync with the lowest id, or else the master. */
+  /** The chosen broker is the live replica in sync with the lowest id, or else the master. */
   async isChosenForBackups(): Promise<boolean> {
     if (!this.#replication.hasRole) return false;
     const members = await this.#controllers.askForMembers();
@@ -202,7 +202,7 @@ export class ControllerElections implements Elections {
     if (this.#replication.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve) {
       return;
     }
-    // If the others could take no sends either, consumers need this broker as their master.
+    // If no other broker could take sends either, consumers need this broker as their master.
     void this.countDisks().then((disks) => {
       const needed = Math.max(1, this.#replication.requiredCopies);
       if (disks === undefined || (!disks.isGroupFull && disks.notFull >= needed)) return;
@@ -306,7 +306,7 @@ export class ControllerElections implements Elections {
     this.contact = answer === undefined || answer instanceof NetworkError ? 'none' : 'master';
   }
 
-  /** For any replica that is in sync, or only for `successor`. */
+  /** Asks to elect any replica that is in sync, or only `successor`. */
   async #askForElection(successor?: number): Promise<void> {
     const brokerId = successor ?? this.#replication.ownId;
     const answer = await this.#controllers.ask(controllerRequests.CONTROLLER_ELECT_MASTER, {

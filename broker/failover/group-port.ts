@@ -43,14 +43,14 @@ export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
   readonly noteRefusal: NoteRefusal;
 }
 
-/** The connection of a client, and the one that leads on to the master. */
+/** The connection of a client, and the connection that leads on to the master. */
 interface Relay {
   readonly remote: Address;
   /** The master closes idle connections. */
   readonly quietSweeps: 0;
   readonly client: Connection;
   master?: Connection | undefined;
-  /** The number of elections before its last attempt to reach the master. */
+  /** The number of elections before the relay's last attempt to reach the master. */
   elections: number;
 }
 
@@ -81,7 +81,7 @@ export class GroupPort {
     const { clock, replication, server } = this.#parts;
     const reconnectMs = replication.config.groupReconnectMillis;
     const [relays, elections] = [[...this.#relays], ++this.#elections];
-    // One that has waited for this election is busy with the new master by then.
+    // A relay that has waited for this election is connected to the new master by then.
     const isStale = (relay: Relay) => relay.master === undefined || relay.elections < elections;
     if (!replication.role.isMaster) {
       clock.after(FORMER_MS, () => void server.stopListening(this.#options));
@@ -166,7 +166,7 @@ export class GroupPort {
     return undefined;
   }
 
-  /** The events of `from`. It is paused while `to` has unsent bytes. */
+  /** The event handlers for `from`, which is paused while `to` has unsent bytes. */
   #forward(relay: Relay, from: 'client' | 'master', to: typeof from): ConnectionEvents {
     return {
       onData(bytes) {

@@ -1,6 +1,6 @@
 /**
  * Controllers that were rolled back or restored do not know that a replica in sync may lack confirmed
- * records. So each broker remembers that itself, and its heartbeats warn them.
+ * records. So each broker remembers this itself, and warns the controllers in its heartbeats.
  */
 import type { Timer } from '../../runtime/mod.ts';
 import type { Replication } from '../replication/replication.ts';
@@ -15,7 +15,7 @@ interface Told {
 
 export class LagWarning {
   readonly #replication: Replication;
-  /** Of the last set whose members could lag, while this broker may still be behind. */
+  /** The epoch of the last set whose members could lag, while this broker may still be behind. */
   #setEpoch: number | undefined;
   #timer: Timer | undefined;
 

@@ -36,7 +36,7 @@ export function recordSource(
   };
 }
 
-/** Resolves with the first valid copy, or with how many brokers lack it (this one too) and are away. */
+/** Resolves with the first valid copy, or with how many brokers (this one too) lack it or are down. */
 async function askAll(replication: Replication, wanted: WantedRecord) {
   const others = await replication.findOthers();
   if (others === undefined) return { answered: 0, away: 1 };

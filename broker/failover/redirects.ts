@@ -1,10 +1,10 @@
 /**
  * Moves clients whose connection passes through a slave (`group-port.ts`) to the master itself.
  *
- * The master serves their heartbeat, and answers it with `GO_AWAY`. The client connects to the load
- * balancer again and repeats the heartbeat, so the new connection is in its groups at once. If that
- * is relayed too, the next heartbeat is the next attempt. No other request is refused, and the former
- * connection stays open for its answers, until it expires like any without heartbeats (ADR 57).
+ * The master serves a client's heartbeat, and answers it with `GO_AWAY`. The client connects to the
+ * load balancer again and repeats the heartbeat, so the new connection is in its groups at once. If the
+ * new connection is relayed too, the next heartbeat is the next attempt. No other request is refused.
+ * The former connection stays open for its answers, until it expires for lack of heartbeats (ADR 57).
  */
 import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../protocol/mod.ts';
 import type { Handlers, Request, ServerConnection } from '../../remoting/mod.ts';
@@ -35,7 +35,7 @@ const QUIET = { beforeMs: 20, afterMs: 10 };
 const RELEASE_MS = 60;
 /** How long a check of the group is valid, and how long a heartbeat waits for one. */
 const CHECK = { validMs: 250, waitMs: 200 };
-/** Bounds the counts of attempts. The oldest is forgotten. */
+/** Bounds the table of attempts. The oldest entry is forgotten. */
 const COUNTED_MAX = { clients: 10_000, idLength: 255 };
 
 export interface RedirectParts {
@@ -131,7 +131,7 @@ class Redirects {
     return this.#check.isWhole;
   }
 
-  /** Former connections would use it up. */
+  /** Whether the user has a limit of connections, which former connections would use up. */
   #hasQuota({ userName }: ServerConnection): boolean {
     const user = this.#parts.users.find(userName);
     return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;

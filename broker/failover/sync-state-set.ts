@@ -28,25 +28,25 @@ interface Owner {
 }
 
 export class SyncStateSet implements Quorum {
-  /** The members, as the controllers have last told them. */
+  /** The members, as the controllers last reported them. */
   electable: readonly number[] = [];
   /** Increases with each change of the members. */
   epoch = -1;
-  /** The wanted rule, and all that were proposed since the last change. */
+  /** The wanted rule, and all rules that were proposed since the last change. */
   next: readonly Rule[] = [];
   readonly #replication: Replication;
   readonly #owner: Owner;
   #proposed: readonly Rule[] = [];
   #wanted: Rule = { voters: [], votes: 0 };
   #hasEligibleReplicas = false;
-  /** As the controllers have last told them; undefined if they do not know these fields. */
+  /** As the controllers last reported them; undefined if the controllers do not know these fields. */
   #announced: Pick<GroupState, 'laggingMax' | 'requiredCopies'> = {};
-  /** The controllers surely allow for so many members that are behind. */
+  /** The controllers are certain to expect that this many members may be behind. */
   #laggingMax = 0;
   #masterEpoch = 0;
   #isProposing = false;
   #nextProposalMs = 0;
-  /** A proposal may have taken effect. A state that is requested after this time shows whether. */
+  /** A proposal may have taken effect. A state that is requested after this time shows the outcome. */
   #unsureUntilMs: number | undefined;
 
   constructor(replication: Replication, owner: Owner) {
@@ -95,7 +95,7 @@ export class SyncStateSet implements Quorum {
     this.#take(known);
   }
 
-  /** Takes what a controller reports while this broker stays the master, unless that is older. */
+  /** Takes the state that a controller reports while this broker stays master, unless it is outdated. */
   follow(known: GroupState): void {
     const { log } = this.#replication.runtime;
     if (known.syncStateSetEpoch > this.epoch) {
@@ -103,7 +103,7 @@ export class SyncStateSet implements Quorum {
       this.#owner.onChanged();
       this.#take(known);
     } else if (known.syncStateSetEpoch === this.epoch) {
-      // Within an epoch, brokers only stop being eligible.
+      // Within an epoch, a broker can stop being eligible, but cannot become eligible.
       this.#hasEligibleReplicas &&= known.hasEligibleReplicas === true;
       this.#announced = known;
       // This answer may be older than the last proposal.
@@ -127,7 +127,8 @@ export class SyncStateSet implements Quorum {
     const wanted = this.#ruleFor([...members, ...joining]);
     if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
     if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
-    // Replicas do not wait for their disks. So the former master stays eligible until this one has.
+    // Replicas do not wait for a sync. So the former master stays eligible until this master has
+    // synced.
     if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
     const ready = [wanted, this.#ruleFor(members)].find((rule) => this.#isMet(rule));
     if (ready !== undefined && this.#isNew(ready)) this.#begin(ready);

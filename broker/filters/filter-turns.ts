@@ -1,6 +1,6 @@
 /**
- * Lets waiting consumers take turns in examining new messages. Tags are compared much faster than
- * SQL92 expressions, so consumers wait only for those with the same kind of filter and the same lane.
+ * Lets waiting consumers take turns in examining new messages. Tags are compared much faster than SQL92
+ * expressions, so a consumer waits only for consumers with the same kind of filter and the same lane.
  */
 import { type Clock, DueWork } from '../../runtime/mod.ts';
 

@@ -9,7 +9,7 @@ interface Stated {
   readonly expressionType: string | undefined;
 }
 
-/** Throws a `Failure`; `refusal` is the one for an expression that cannot be read. */
+/** Throws a `Failure`; `refusal` names the failure for an expression that cannot be parsed. */
 export function requireExpression(
   { enablePropertyFilter }: Pick<BrokerConfig, 'enablePropertyFilter'>,
   { expression, expressionType }: Stated,

@@ -22,7 +22,7 @@ export interface Duplicate {
   readonly command: Command;
   readonly connection: ServerConnection;
   readonly topic: Topic;
-  /** Properties of the request: those that a batch shares. */
+  /** The properties of the request, which all messages of a batch share. */
   readonly properties: Properties;
   readonly isBatch: boolean;
   /** More fields of the answer. */

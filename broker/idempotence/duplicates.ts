@@ -47,12 +47,12 @@ export interface SentMessage {
 /** A message or a batch on its way into the log. */
 export interface Sending {
   readonly topic: Topic;
-  /** Another topic than `topic` if the message has to wait there first. */
+  /** Differs from `topic` if the message has to wait in another topic first. */
   readonly storedIn: Topic;
   readonly messages: readonly SentMessage[];
 }
 
-/** Messages with the same key to compare, beside those of the batch itself. */
+/** How many messages with the same key are compared, besides the messages of the batch itself. */
 const OTHERS_MAX = 16;
 /** The index knows times in whole seconds. */
 const INDEX_STEP_MS = 1000;
@@ -114,7 +114,7 @@ export class Duplicates {
     return found;
   }
 
-  /** The messages from `start` on, as far as they equal those that are sent. */
+  /** The stored messages from `start` on, as far as they equal the messages being sent. */
   #compare({ topic, storedIn, messages }: Sending, start: number, readsMax: number) {
     const found: DecodedRecord[] = [];
     let at = start;

@@ -59,7 +59,7 @@ interface SafeAnswerParts extends Pick<JournalParts, 'clock' | 'metadata' | 'sto
   readonly locks: Pick<QueueLocks, 'noteAllSafe' | 'wasRenewal'>;
   readonly role: Pick<BrokerRole, 'isMaster' | 'isStandby' | 'changes'>;
   readonly hasElections: boolean;
-  /** Whether the group may have another master, of which this one cannot learn. */
+  /** Whether the group may have another master, without this broker being able to learn of it. */
   readonly mayBeDeposed: () => boolean;
 }
 
@@ -68,8 +68,8 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   const answerWhenSafe = waitingForReplicas(parts);
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof BrokerHandlers] as Handler;
-    // Tools send these to all brokers, and stop at the first refusal. A slave that removed a topic
-    // would not get its messages again.
+    // Tools send these requests to all brokers, and stop at the first refusal. A slave that removed a
+    // topic would not get its messages again.
     const isOnlyCopied =
       name.startsWith('AUTH_') || (name === 'DELETE_TOPIC_IN_BROKER' && !hasElections);
     const answer: Handler = (request) => {
@@ -147,7 +147,7 @@ function findRefusal(parts: SafeAnswerParts, kind: Kind): string | undefined {
   if (role.isStandby) return 'this site is a standby, ask the primary';
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
-  // The next master gives the lock to another consumer when it has run out there.
+  // The next master gives the lock to another consumer when the lock has expired on that master.
   if (kind === 'lock' && mayBeDeposed()) return 'this broker is cut off from its group';
   // An empty master that is alone may lead only because the controllers have lost their data.
   if (kind === 'lock') return store.writtenEnd === 0 ? admission.whyUnsafe : undefined;

@@ -1,12 +1,13 @@
 /**
- * The metadata journal: topics, groups, offsets, locks and the progress of waiting messages, as
- * records of the log. So they reach replicas in order with the messages, and are as safe as those.
- * The JSON files are a copy that spares a start from reading the whole journal.
+ * The metadata journal: topics, groups, offsets, locks and the progress of waiting messages, as records
+ * of the log. So they reach replicas in order with the messages, and are as safe as messages. The JSON
+ * files are a copy that spares a start from reading the whole journal.
  *
- * It is switched on when a replica or a backup first asks for it: other brokers write no records.
+ * The journal is switched on when a replica or a backup first asks for it. Other brokers write no
+ * records.
  *
- * A master changes its tables first and appends the records in the same turn. So after a restart or
- * a lost election the tables may have changes that the log lacks. Such a broker needs a snapshot: as a
+ * A master changes its tables first and appends the records in the same turn. So after a restart or a
+ * lost election the tables may have changes that the log lacks. Such a broker needs a snapshot: as a
  * replica it asks for one before it connects, and as a master it writes one.
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
@@ -22,7 +23,7 @@ import { Replay } from './replay.ts';
 import type { TableReader } from './table-reader.ts';
 import { type Row, type SnapshotSteps, Writer, type WrittenSnapshot } from './writer.ts';
 
-/** Ordinary commits wait this long for others. A failover repeats the consumption of that time. */
+/** Ordinary commits wait this long for more commits. A failover repeats the consumption of that time. */
 const BATCH_MS = 50;
 const TICK_MS = 250;
 /** A new master makes some waiting changes of queues at once, so that their topics take messages. */
@@ -41,9 +42,9 @@ export class MetadataJournal implements LogTable {
   #isMaster = false;
   /** Where the log ended when this broker was last the master. */
   #endAsMaster = 0;
-  /** The end of the snapshot that the tables follow from; undefined if they need one. */
+  /** The end of the snapshot that the tables are based on; undefined if they need a snapshot. */
   #snapshotEnd: number | undefined;
-  /** Who else needs a snapshot. Requests need not wait for that one. */
+  /** Who else needs a snapshot. Requests need not wait for such a snapshot. */
   #wantedFor: Audience | undefined;
   #writing: { readonly audience: Audience; readonly steps: SnapshotSteps } | undefined;
   #snapshotRequests: PromiseWithResolvers<WrittenSnapshot | undefined> | undefined;
@@ -53,7 +54,7 @@ export class MetadataJournal implements LogTable {
   #tick: Timer | undefined;
   #batch: Timer | undefined;
   #isRunning = false;
-  /** Since when damage keeps this broker from leading, over any number of elections. */
+  /** Since when damage has kept this broker from becoming master, over any number of elections. */
   #blocked = { position: -1, sinceMs: 0 };
 
   constructor(parts: JournalParts) {
@@ -80,7 +81,7 @@ export class MetadataJournal implements LogTable {
     return this.#parts.metadata.journalOffset !== undefined;
   }
 
-  /** The journal offset up to which the tables include its records. */
+  /** The journal offset up to which the tables include the journal's records. */
   get position(): number {
     return this.#reader.nextOf(0);
   }
@@ -119,7 +120,7 @@ export class MetadataJournal implements LogTable {
     if (this.isOn) this.#armTick();
   }
 
-  /** Call it after the last save of the timers, and before that of the other files. */
+  /** Call it after the last save of the timers, and before the last save of the other files. */
   stop(): void {
     this.#isRunning = false;
     for (const timer of [this.#tick, this.#batch]) timer?.cancel();
@@ -207,7 +208,7 @@ export class MetadataJournal implements LogTable {
     this.forgetSnapshot();
   }
 
-  /** Throws `DiskError` while a record waits for its repair; if a loss is accepted, not for ever. */
+  /** Throws `DiskError` while a record waits for its repair. With `isLossAccepted`, only for a while. */
   prepareToLead(isLossAccepted: boolean): void {
     const { clock, store } = this.#parts;
     if (this.#isMaster || !this.isOn) return;
@@ -309,7 +310,7 @@ export class MetadataJournal implements LogTable {
   }
 
   onSafe(safeEnd: number): number {
-    // What was safe once stays so, although the safe end falls when replicas leave.
+    // What was safe once stays safe, although the safe end goes back when replicas leave.
     if (this.#writer.locksEnd <= safeEnd) this.#writer.locksEnd = 0;
     if (this.#queueChanges.run()) this.#parts.schedule();
     // After the answer to a deletion, no request may see the old messages.
@@ -325,7 +326,7 @@ export class MetadataJournal implements LogTable {
     return journalQueue(this.#parts.store).nextOffset;
   }
 
-  /** The tables and queues in memory need no record before this journal offset again. */
+  /** The tables and queues in memory no longer need the records before this journal offset. */
   get #doneOffset(): number {
     const applied = this.#replay.snapshot?.begin.queueOffset ?? this.position;
     return Math.min(applied, this.#queueChanges.oldest?.queueOffset ?? applied);
@@ -394,7 +395,7 @@ export class MetadataJournal implements LogTable {
 
   /** Returns false if the store refuses a snapshot that a broker waits for. */
   #continueSnapshot(): boolean {
-    // If these tables follow from the log, so do those of the replicas that have a snapshot.
+    // If these tables follow from the log, so do the tables of the replicas that have a snapshot.
     const audience = this.needsSnapshot ? 'all' : this.#wantedFor;
     if (audience === undefined) return true;
     if (this.#writing?.audience !== audience) {
@@ -402,7 +403,7 @@ export class MetadataJournal implements LogTable {
     }
     const writing = this.#writing;
     const { value } = writing.steps.next();
-    // A failed write of the log has cancelled it.
+    // A failed write of the log has cancelled the snapshot.
     if (this.#writing !== writing) return false;
     if (value === 'more') return true;
     this.#writing = undefined;
@@ -438,7 +439,7 @@ export class MetadataJournal implements LogTable {
     });
   }
 
-  /** Reading goes on at `offset`, and so does a start at the latest. Switches the journal on. */
+  /** Reading continues at `offset`, and a restart begins there or earlier. Switches the journal on. */
   #moveBackTo(offset: number): void {
     const { metadata } = this.#parts;
     metadata.ensureJournalled();
@@ -456,8 +457,9 @@ export class MetadataJournal implements LogTable {
 
   /**
    * Moves the journal offset in the files forward, a step at each tick. A start applies the records
-   * from there on, so it must never be ahead of the files. Nor of the store's checkpoint: recovery
-   * brings back the later messages of a deleted topic, and the deletion must then be applied again.
+   * from that offset on, so the offset must never be ahead of the files or of the store's checkpoint:
+   * recovery brings back the later messages of a deleted topic, and the deletion must then be applied
+   * again.
    */
   *#advanceSavedOffset(): Generator<void, never> {
     const { metadata, store, tables } = this.#parts;

@@ -1,7 +1,7 @@
 /**
  * The tables whose state is in the log: metadata, delays, timers, transactions, POP and light queues.
- * Each has its own records. They share when a master appends and answers, how a replica reads, what the
- * retention keeps, and what a cut does (docs/adr/0049-tables-in-the-log.md).
+ * Each has its own records. They share the rules for when a master appends and answers, how a replica
+ * reads, what the retention keeps, and what a cut does (docs/adr/0049-tables-in-the-log.md).
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
@@ -14,7 +14,7 @@ const DOUBTS = {
   deposed: 'this broker is no longer the master',
 };
 
-/** `later`: changes are left for another turn. `refused`: the store takes none now. */
+/** `later`: changes are left for another turn. `refused`: the store takes no changes now. */
 export type Written = 'all' | 'later' | 'refused';
 
 export interface LogTable {
@@ -22,7 +22,7 @@ export interface LogTable {
   write?(isAwaited: boolean): Written;
   /** Called in each turn. Returns how much of the safe log has taken effect. */
   onSafe?(safeEnd: number): number;
-  /** The log offset of the oldest record that it needs, on replicas too; or infinite. */
+  /** The log offset of the oldest record that the table needs, on replicas too; or infinite. */
   neededFrom?(): number;
   /** See `RetentionHold`. */
   readonly isOpenEnded?: boolean;
@@ -44,7 +44,7 @@ interface LogTablesParts extends ReaderParts {
 
 export class LogTables {
   readonly #parts: LogTablesParts;
-  /** The newest first: a table may change those that it is built on, and so writes before them. */
+  /** The newest first: a table may change the tables that it is built on, so it writes before them. */
   readonly #answers: Answers[] = [];
   readonly #readers: TableReader[] = [];
 
@@ -53,7 +53,7 @@ export class LogTables {
     parts.store.observe({ onLost: (from) => this.#onLost(from) });
   }
 
-  /** Then a replica must be ready to lead, and only its replicas can show that a master still is one. */
+  /** If so, a replica must be ready to lead, and only replicas can confirm that a master still leads. */
   get mayBeElected(): boolean {
     return this.#parts.replication.hasElections;
   }
@@ -68,7 +68,7 @@ export class LogTables {
     return false;
   }
 
-  /** `name` tells a person what holds the retention up. */
+  /** `name` tells a person which table delays the retention. */
   add(name: string, table: LogTable): Answers {
     const answers = new Answers(this.#parts, table);
     this.#answers.unshift(answers);
@@ -126,13 +126,13 @@ export class LogTables {
 interface Batch {
   readonly waiters: SafetyWaiter[];
   readonly sinceMs: number;
-  /** Infinite until their records are appended. */
+  /** Infinite until the records of these waiters are appended. */
   logEnd: number;
 }
 
 /**
- * The requests that wait until their changes of a table are as safe as a sent message: first for the
- * table's records, and then for the log as it ended after those. Each is told exactly once.
+ * The requests that wait until their changes of a table are as safe as a sent message. They wait first
+ * for the table's records, and then for the log up to those records. Each is told exactly once.
  */
 export class Answers {
   readonly table: LogTable;
@@ -186,7 +186,7 @@ export class Answers {
     this.#decide(({ logEnd }) => logEnd <= safeEnd, 'safe');
   }
 
-  /** Refuses those who need more than the log before `keptEnd`. */
+  /** Refuses the waiters that need more than the log before `keptEnd`. */
   refuse(doubt: keyof typeof DOUBTS, keptEnd = -1): void {
     if (!this.isEmpty) this.#decide(({ logEnd }) => logEnd > keptEnd, mayBeUndone(doubt));
   }

@@ -5,12 +5,12 @@ import type { WholeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 
 /**
- * A delayed message can name any topic, but it keeps the address of its sender. No connection has
- * this one.
+ * A delayed message can name any topic, but it keeps the address of its sender. No connection has this
+ * address.
  */
 export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 
-/** Records that RocketMQ reads too have the broker as their `host`. */
+/** If RocketMQ reads a record too, its `host` is the broker. */
 export function ownRecord(
   { clock, host = NO_CLIENT }: { readonly clock: Pick<Clock, 'wallMs'>; readonly host?: Host },
   topic: Topic,

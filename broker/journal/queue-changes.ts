@@ -1,21 +1,21 @@
 /**
- * Changes of queues that records of the journal ask for. They destroy data, so each waits until its
- * record is confirmed. A cut of the log cancels it. Meanwhile the topic takes no messages, which would
- * get wrong offsets.
+ * Changes of queues that records of the journal ask for. They destroy data, so each change waits until
+ * its record is confirmed. A cut of the log cancels the change. Meanwhile the topic takes no messages,
+ * because they would get wrong offsets.
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, DiskError } from '../../runtime/mod.ts';
 import type { JournalParts } from './parts.ts';
 import type { Place } from './records.ts';
 
-/** Each may open the files of a topic. */
+/** Each change may open the files of a topic. */
 const CHANGES_PER_TURN = 16;
 
 interface QueueChange {
   readonly topic: string;
   /** The next offset of each queue; none if the topic has no messages. */
   readonly ends: ReadonlyMap<number, number>;
-  /** The log offset at which that was true. */
+  /** The log offset at which the queues had these `ends`. */
   readonly at: number;
   /** The record that must be confirmed. */
   readonly place: Place;
@@ -84,7 +84,7 @@ export class QueueChanges {
         ends.delete(queueId);
       }
     }
-    // For the queues that do not stay as they are, only the last change counts.
+    // For a queue that changes, only the last change counts.
     return new Map([...(changes.at(-1)?.ends ?? []), ...ends]);
   }
 
@@ -99,7 +99,7 @@ export class QueueChanges {
     return true;
   }
 
-  /** A message for the topic is here, and need not wait for other topics. Returns whether it is open. */
+  /** Makes the topic's changes now, because a message for it waits. Returns whether the topic is open. */
   hurry(topic: string): boolean {
     if (this.planned.has(topic)) return false;
     for (const change of this.#byTopic.get(topic) ?? []) {
@@ -141,7 +141,7 @@ export class QueueChanges {
     this.#deletions.delete(change);
     const hasMore = changes.size > 0;
     if (!hasMore) this.#byTopic.delete(name);
-    // With its queues, the store has forgotten their type.
+    // When the store removed the queues, it also forgot their type.
     const topic = topics.find(name);
     topic?.update(topic.config);
     if (hasMore || store.topicNames.has(name)) store.topic(name).isClosed = hasMore;

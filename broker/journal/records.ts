@@ -6,8 +6,8 @@ import { findMessage } from '../storing/store-message.ts';
 import { decodeOwn, NO_CLIENT } from './own-records.ts';
 
 /**
- * The flag of a message says who needs it, so that others skip it without decoding: all brokers, one
- * that repairs its files, or one that has no snapshot yet.
+ * The flag of a message says who needs it, so that other brokers skip it without decoding: all brokers,
+ * a broker that repairs its files, or a broker that has no snapshot yet.
  */
 export const AUDIENCE = { all: 0, repair: 1, newcomer: 2 } as const;
 export type Audience = keyof typeof AUDIENCE;
@@ -24,7 +24,7 @@ export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | und
   return bornHost.port === NO_CLIENT.port ? decodeOwn(journalRecord, body) : undefined;
 }
 
-/** Whether a record from `logOffset` on that is not confirmed deletes a topic. */
+/** Whether an unconfirmed record from `logOffset` on deletes a topic. */
 export function hasUnconfirmedDeletion(store: MessageStore, logOffset: number): boolean {
   for (const start of store.unconfirmedOf(journalQueue(store))) {
     const message = start < logOffset ? undefined : findMessage(store, start);

@@ -119,7 +119,7 @@ export class Replay {
     row.batched.delete(key);
   }
 
-  /** All replicas read an entry. After a bug they keep the former value, and do not end together. */
+  /** All replicas apply each entry. After a bug they keep the former value, so they do not all crash. */
   #asLog(table: string, key: string, change: () => void): void {
     assert(!this.isApplying, 'one entry at a time');
     this.isApplying = true;

@@ -1,6 +1,6 @@
 /**
  * Applies the confirmed records of some topics to a table, in the order of the log, a slice in each
- * turn. It waits for a damaged record while that can be repaired.
+ * turn. It waits at a damaged record as long as the record can be repaired.
  */
 import type { PropertyLookup, RecordView } from '../../protocol/mod.ts';
 import {
@@ -24,12 +24,12 @@ const RECORD_ITEMS = 2;
 const BYTES_PER_ITEM = 8192;
 
 export interface ReadTable {
-  /** Each has one queue. */
+  /** Each of these topics has one queue. */
   readonly topics: readonly string[];
   isFollowing(): boolean;
   /**
    * Empties the table, and returns where to read each topic; undefined if that is not known yet. A
-   * table without it is kept in files, and moves the reader itself.
+   * table without `begin` is kept in files, and moves the reader itself.
    */
   begin?(): readonly number[] | undefined;
   /** Returns the number of items that it has applied, or the work that is left of this record. */
@@ -127,7 +127,7 @@ export class TableReader {
     return this.isCurrent;
   }
 
-  /** Reads one slice now, and the others in later turns. Returns whether one could follow at once. */
+  /** Reads one slice now, and the rest in later turns. Returns whether a slice could follow at once. */
   readSlice(items: number = ITEMS_PER_SLICE): boolean {
     let outcome: Outcome;
     try {
@@ -219,7 +219,7 @@ export class TableReader {
     return source.queue?.maxOffset ?? 0;
   }
 
-  /** Returns false if the message must be repaired first. Skips those that are lost. */
+  /** Returns false if the message must be repaired first. Skips lost messages. */
   readonly #readHead = (source: Source): boolean => {
     const { store } = this.#parts;
     const { queue, reader } = source;

@@ -26,7 +26,7 @@ export interface Table<V = unknown> {
   entryOf(key: string): V | undefined;
   /** Undefined removes the key. */
   setEntry(key: string, value: V | undefined): void;
-  /** Follows `setEntry`, with the log offset of the record that has the entry. */
+  /** Called after `setEntry`, with the log offset of the record that has the entry. */
   noteRecord?(key: string, logOffset: number): void;
 }
 
@@ -53,7 +53,7 @@ export interface TableParts {
   readonly dropTopic: (name: string) => void;
 }
 
-/** In the order of a record. */
+/** The tables, in the order that they have in a record. */
 export function tablesOf(parts: TableParts) {
   const { delays, groups, groupLocks: locks, modes, offsets, removals, timers, users } = parts;
   return {
@@ -81,12 +81,12 @@ export function tablesOf(parts: TableParts) {
 }
 
 /**
- * The progress of timed messages is written with each delivery, and when the slot of that has ended.
- * It also moves with the clock, which is written only once a minute.
+ * The progress of timed messages is written with each delivery, and when that delivery's slot has
+ * ended. The progress also moves with the clock, but such a change is written only once a minute.
  */
 function timersTable(timers: Timers) {
   const changes = new Changes();
-  /** The slot of the last delivery, until a later one is written. */
+  /** The slot of the last delivery, until a later slot is written. */
   let deliveredMs = Number.POSITIVE_INFINITY;
   let written = { readMs: 0, queueOffset: 0 };
   timers.onDelivered = () => {

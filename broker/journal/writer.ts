@@ -21,9 +21,9 @@ import type { Table, Tables } from './tables.ts';
 
 /** A record of this many entries is a few milliseconds of work, and about 100 KiB. */
 const ENTRIES_PER_TURN = 256;
-/** The queues of each must be opened. */
+/** The queues of each topic must be opened. */
 const STORED_TOPICS_PER_TURN = 16;
-/** Half of what a replica takes. `maxMessageSize` does not limit the broker's own messages. */
+/** Half of what a replica accepts. `maxMessageSize` does not limit the broker's own messages. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A table, and its keys whose values differ from the log. */

@@ -1,7 +1,7 @@
 /**
- * The file of `encryptionKeyPath`: one key in each line, in base64. The first encrypts, and all
- * decrypt. `none` stands for plain text, `lost ID` gives a key up, and `#` begins a comment. It is one
- * file, so that a reader never sees half of a rotation.
+ * The file of `encryptionKeyPath`: one key in each line, in base64. The first key encrypts, and all
+ * keys decrypt. `none` stands for plain text, `lost ID` gives a key up, and `#` begins a comment. All
+ * keys are in one file, so that a reader never sees half of a rotation.
  */
 import { type Disk, DiskError, type Random } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -11,19 +11,19 @@ const FILE_BYTES_MAX = 16 * 1024;
 const GROUPS_SHOWN_MAX = 10;
 const KEY_LINE = /^[A-Za-z\d+/]{43}=$/;
 const DISABLED_KEY = /^\s*#\s*[A-Za-z\d+/]{43}=/;
-/** What `>>` makes of a file without a final line break. */
+/** The result of appending a key with `>>` to a file without a final line break. */
 const KEY_IN_COMMENT = /^[^#]*#[^\n]*[A-Za-z\d+/]{43}=/;
 const LOST_LINE = new RegExp(`^lost (${KEY_ID})$`);
 const EXPECTED = `expected ${KEY_BYTES} bytes in base64, as from \`gantry keygen\`, or "${NO_KEY}"`;
 
 export class KeyFile {
-  /** Empty if there is no file. That is like only `none`, as long as nothing is encrypted. */
+  /** Empty if there is no file. That equals a file with only `none`, as long as nothing is encrypted. */
   readonly path: string;
   /** In the order of the file. */
   ids: readonly string[] = [NO_KEY];
   lostIds: readonly string[] = [];
   readonly #disk: Disk;
-  /** Also those that have left the file, so that a key which is dropped too early loses nothing. */
+  /** Includes keys that have left the file, so that dropping a key too early loses nothing. */
   readonly #known = new Map<string, Key>();
   #text: string | undefined;
 
@@ -43,7 +43,7 @@ export class KeyFile {
     return this.#known.get(id);
   }
 
-  /** For reading a backup. Anybody can make a plain one, so that needs `none`. Throws `StoreError`. */
+  /** The key to read a backup. Anybody can make a plain backup, so it needs `none`. Throws `StoreError`. */
   require(id: string, what: string): Key | undefined {
     const key = this.find(id);
     if (key !== undefined || this.ids.includes(id)) return key;
@@ -55,8 +55,8 @@ export class KeyFile {
   }
 
   /**
-   * Only the line `none` turns encryption off, not a forgotten option. `usedIds` are those of the data,
-   * and `groups` are the other broker groups that use one of them.
+   * Only the line `none` turns encryption off, not a forgotten option. `usedIds` are the keys that the
+   * data uses, and `groups` are the other broker groups that use one of these keys.
    */
   findRefusal(usedIds: readonly string[], groups: readonly string[]): string | undefined {
     const id = this.path === '' ? usedIds.find((one) => one !== NO_KEY) : undefined;
@@ -74,7 +74,7 @@ export class KeyFile {
     throw new StoreError('Backup', `Cannot take a backup: ${refusal}`);
   }
 
-  /** Follows the id of a missing key in a message. */
+  /** The text that follows the id of a missing key in an error message. */
   get remedy(): string {
     return this.path === ''
       ? 'but no key file is named (encryptionKeyPath, or --keys)'

@@ -29,7 +29,7 @@ export const ADDED_BYTES = SALT_BYTES + TAG_BYTES;
 export type Steps<T> = Generator<'pause', T>;
 
 export class Key {
-  /** Follows from the key, so a wrong key is a missing one. It is no secret. */
+  /** Derived from the key, so a wrong key looks like a missing key. The id is not secret. */
   readonly id: string;
   readonly #secret: Buffer;
 
@@ -38,12 +38,12 @@ export class Key {
     this.id = this.#derive('id', KEY_ID_LENGTH / 2).toString('hex');
   }
 
-  /** For the same key on another thread. It is a copy, so it shares its memory with nothing else. */
+  /** Creates the same key on another thread. A copy, which shares its memory with nothing else. */
   get secret(): Uint8Array {
     return Uint8Array.from(this.#secret);
   }
 
-  /** A checksum of plain text would let its reader test guesses of that text. */
+  /** Hides a checksum of plain text, with which a reader could otherwise test guesses of that text. */
   hide(sum: string): string {
     return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');
   }

@@ -18,7 +18,7 @@ export class BrokerRole {
   /** The broker's id in its group. */
   #brokerId: number;
   #isRunning = false;
-  /** How often it has changed. */
+  /** How often the role has changed. */
   changes = 0;
   /** True for a moment after an election, while the group's address moves its clients. */
   isNew = false;

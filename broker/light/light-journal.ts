@@ -1,9 +1,9 @@
 /**
- * Writes the commits and removals of light queues to the log: those of a turn are one message. The
- * store applies them, on replicas too, so they are as safe as a sent message.
+ * Writes the commits and removals of light queues to the log, in one message for each turn. The store
+ * applies them, on replicas too, so they are as safe as a sent message.
  *
  * A queue without an offset is read from its oldest message. So a commit may expire with the log: all
- * messages that it covers are older than it. With tiered storage, `Upkeep` writes it again.
+ * messages that it covers are older than the commit. With tiered storage, `Upkeep` writes it again.
  */
 import { Failure, LIGHT_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { inParts } from '../../runtime/mod.ts';
@@ -60,7 +60,7 @@ export class LightJournal implements LogTable {
     return queue.offsetOf(group) !== undefined || queue.listOffsets().length < GROUPS_PER_QUEUE_MAX;
   }
 
-  /** Throws a `Failure` if too many groups have an offset in the queue, and this is none of them. */
+  /** Throws a `Failure` if too many groups have an offset in the queue, and `group` is not among them. */
   requireRoom(queue: LightQueue, group: string): void {
     if (this.hasRoom(queue, group)) return;
     throw new Failure(

@@ -16,7 +16,7 @@ const RESETS_MAX = 10_000;
 
 interface KeptCommits {
   find(key: string, queueId: number): number | undefined;
-  /** Throws a `Failure` if there are too many. */
+  /** Throws a `Failure` if there are too many commits. */
   keep(commit: SlaveCommit): void;
 }
 
@@ -84,7 +84,7 @@ export class LightOffsets {
     this.commit(name, group, offset);
   }
 
-  /** Resolves when it is safe. Beyond `RESETS_MAX`, the group of the oldest reset is not told. */
+  /** Resolves when the reset is safe. Beyond `RESETS_MAX`, the group of the oldest reset is not told. */
   noteReset(name: string, group: string, offset: number): Promise<void> {
     const { offsets, whenOffsetsSafe } = this.#parts;
     if ((offsets.pendingResets?.size ?? 0) >= RESETS_MAX) {

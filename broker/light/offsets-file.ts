@@ -53,7 +53,7 @@ export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
   };
 }
 
-/** Undefined for the file of our own stop, even if it is damaged: other files have all its offsets. */
+/** Undefined if our own stop wrote the file, even if it is damaged: other files have all its offsets. */
 function readFirst(
   { runtime }: OffsetsFileParts,
   versions: readonly string[],
@@ -74,7 +74,7 @@ function readFirst(
   );
 }
 
-/** If RocketMQ has not used the file last, it only adds the offsets that are missing. */
+/** Unless RocketMQ was the last to use the file, this only adds the offsets that are missing. */
 function takeOver({ config, offsets, store }: OffsetsFileParts, file: LightOffsetsFile): void {
   const isCurrent = config.enableLmq && !store.facts().wasOurs;
   const ofLightGroups = Array.from(

@@ -26,7 +26,7 @@ export interface LightParts extends TieredParts {
   readonly admission: Admission;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
-  /** Those of ordinary topics. Offsets that RocketMQ has made for light queues arrive there too. */
+  /** The offsets of ordinary topics. RocketMQ's offsets for light queues arrive there too. */
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: LostOffsets;
   readonly quotas: RateQuotas;
@@ -39,5 +39,5 @@ export interface LightParts extends TieredParts {
   readonly schedule: () => void;
 }
 
-/** Each needs about a fifth of that. */
+/** A name really needs about a fifth of this. */
 export const MEMORY_PER_NAME = 512;

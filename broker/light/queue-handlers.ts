@@ -1,4 +1,4 @@
-/** Requests about topics and offsets, if their topic is a light queue. Others are passed on. */
+/** Requests about topics and offsets, if their topic is a light queue. Other requests are passed on. */
 import { consumeStats, resetOffsets, topicStatsTable } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -18,7 +18,7 @@ import { findEarliestTime, findOffsetByTime } from './tiered.ts';
 
 type Table = typeof brokerRequests;
 type BrokerHandlers = Partial<Handlers<Table>>;
-/** `name` is that of the light queue. */
+/** `name` is the name of the light queue. */
 type LightHandlers = {
   readonly [N in keyof Table]?: (
     request: Request<Table, N>,
@@ -31,7 +31,7 @@ export interface QueueHandlerParts {
   readonly journal: LightJournal;
   readonly lightOffsets: LightOffsets;
   readonly pulls: LightPulls;
-  /** Port to lite consumers: returns false if the group is none of them. */
+  /** Port to lite consumers: returns false if the group does not consume lite topics. */
   readonly restartLite: (name: string, group: string) => boolean;
   /** Removes the queue, and what consumers have of it. Returns false if the store refuses. */
   readonly remove: (name: string) => boolean;

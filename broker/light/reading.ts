@@ -17,23 +17,23 @@ export interface LightQuery {
   readonly offset: number;
   readonly messagesMax: number;
   readonly bytesMax: number;
-  /** If not, one message is read however large it is. */
+  /** If false, one message is read however large it is. */
   readonly mayBeEmpty?: boolean;
   /** A lite topic has the retention time of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
-  /** The same for a message that is not in the log. */
+  /** Like `matches`, for a message that is not in the log. */
   readonly matchesRecord?: ((record: Buffer) => boolean) | undefined;
-  /** Of a filter by properties. */
+  /** Supplied by a filter by properties. */
   readonly endsRead?: (() => boolean) | undefined;
 }
 
 export interface LightMessages {
   readonly records: Buffer[];
-  /** In the light queue. */
+  /** The offsets in the light queue. */
   readonly offsets: number[];
   readonly bytes: number;
-  /** It is past the messages that do not match, have expired or are lost. */
+  /** Lies after the messages that do not match, have expired or are lost. */
   readonly nextOffset: number;
 }
 

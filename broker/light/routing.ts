@@ -19,7 +19,7 @@ const QUEUES_PER_MESSAGE_MAX = 1024;
 const OFFSET_BYTES_MAX = 16;
 /** For the other properties that a broker adds. */
 const ADDED_BYTES_MAX = 1024;
-/** With one of these, a message may wait in another topic first. */
+/** With one of these properties, a message may wait in another topic first. */
 const WAITING = [PROPERTY.TRANSACTION, ...DELAY_PROPERTIES];
 
 export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes' | 'topics'> {

@@ -20,7 +20,7 @@ export interface TieredParts {
   readonly tiering: { readonly light: LightTier | undefined };
 }
 
-/** The tier, if it alone can have the message. */
+/** Returns the tier if only the tier can have the message. */
 export function tierOf(
   { tiering }: TieredParts,
   queue: LightQueue,
@@ -70,7 +70,7 @@ export async function findOffsetByTime(
   return boundary === 'LOWER' ? await first : Math.max(servedFrom, (await first) - 1);
 }
 
-/** Of the oldest message; undefined if there is none. Rejects like `findOffsetByTime`. */
+/** The time of the oldest message; undefined if there is none. Rejects like `findOffsetByTime`. */
 export async function findEarliestTime(
   parts: TieredParts,
   name: string,

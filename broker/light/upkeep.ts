@@ -1,10 +1,11 @@
 /**
  * A master's pass over all light queues. It removes the lite topics that are idle for too long, have no
- * message left, or no parent. Other light queues stay for ever, so when their messages have expired it
- * writes their next offset to the log again: an empty replica learns of them only from there.
+ * message left, or have no parent. Other light queues stay for ever. When their messages have expired,
+ * the pass writes their next offset to the log again, because an empty replica learns of them only
+ * there.
  *
- * With tiered storage, it does the same for lite topics, and for the offsets of groups that have not read
- * on into the log.
+ * With tiered storage, the pass does the same for lite topics, and for the offsets of groups that still
+ * read from the tier.
  */
 import { isLiteQueue, splitLiteQueue } from '../../protocol/mod.ts';
 import { DiskError, endOfTurn, SlicedJob, type Slices } from '../../runtime/mod.ts';
@@ -66,7 +67,7 @@ export class Upkeep {
     this.#job.start(this.#pass());
   }
 
-  /** Call it before a replica copies the log: it learns of an expired queue only from its end. */
+  /** Call it before a replica copies the log: only its end tells the replica of an expired queue. */
   async appendMissingEnds(): Promise<void> {
     const { clock, store } = this.#parts;
     const { minOffset } = store;
@@ -113,7 +114,7 @@ export class Upkeep {
     return [queue.hasMessages ? [...end, queue.lastStoreMs] : end];
   }
 
-  /** False if it has a message or a removal that is not confirmed yet. */
+  /** False if the queue has a message or a removal that is not confirmed yet. */
   #isSettled({ maxOffset, name }: LightQueue): boolean {
     return this.#parts.store.light.nextOffset(name) === maxOffset;
   }

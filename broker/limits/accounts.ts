@@ -40,7 +40,7 @@ export class Use {
   elsewhere = 0;
   /** Only for bytes: what the delivery of waiting messages will add on this broker. */
   reserved = 0;
-  /** Only for a rate: this broker's part of it, and what is left of that. See `rates.ts`. */
+  /** Only for a rate: this broker's share of the rate, and what is left of the share. See `rates.ts`. */
   share = Infinity;
   credit = Infinity;
   grownMs = 0;
@@ -66,9 +66,9 @@ export class DiskUse {
   /** The parts of `counted` in journals, and in queues and index. */
   journals = 0;
   entries = 0;
-  /** What it had in the journals when it last had room. */
+  /** The tenant's bytes in the journals when it last had room. */
   journalsBefore = Infinity;
-  /** While it is slowed: when its last request is served. */
+  /** While the tenant is slowed: when its last request is served. */
   servedMs = 0;
 
   constructor(tenant: string) {
@@ -92,7 +92,7 @@ export class Accounts {
   #byTopic = new WeakMap<object, Account | false>();
   readonly #disks = new WeakMap<Account, DiskUse>();
   #changes = 0;
-  /** Of all tenants, as of the last use of `all`. */
+  /** The sum of the weights of all tenants, as of the last use of `all`. */
   weights = 0;
   prefixes: Prefixes = [];
   #findLastOwner = rememberingLast((name: string) => this.findOwner(name));
@@ -141,7 +141,7 @@ export class Accounts {
     return this.#findLastOwner(topic) ?? this.findSender(topic, properties);
   }
 
-  /** The tenant whose share of the disk such a message takes. */
+  /** The tenant whose share of the disk a delayed, timed or half message takes. */
   findPayerOfWaiting(properties: PropertyLookup): Account | undefined {
     const sender = properties.has(PROPERTY.SENDER_TENANT)
       ? this.findSender(properties.get(PROPERTY.REAL_TOPIC) ?? '', properties)
@@ -169,7 +169,7 @@ export class Accounts {
     return new Set(Array.from(this.#parts.users.stored.values(), ({ tenant }) => tenant));
   }
 
-  /** Of a message in a topic that is not its own. A retry has the properties of another message. */
+  /** The tenant that sent a message to another's topic. A retry only inherits that property. */
   findSender(topic: string, properties: PropertyLookup): Account | undefined {
     const tenant = properties.get(PROPERTY.SENDER_TENANT);
     return tenant === undefined || isDerivedTopic(topic) ? undefined : this.all.get(tenant);
@@ -198,7 +198,7 @@ export class Accounts {
     const [name, unit] = REFUSALS[use.limit];
     this.noteRefusal(use, used);
     const text = `Cannot ${what}: tenant ${use.tenant} uses ${used} ${unit}, and its limit ${use.limit} is ${use.max}${more}`;
-    // Making an error takes microseconds, and a flood gets the same one many times.
+    // Creating an error takes microseconds, and a flood of requests gets the same error many times.
     if (this.#lastRefusal?.message !== text) this.#lastRefusal = new Failure(name, text);
     throw this.#lastRefusal;
   }

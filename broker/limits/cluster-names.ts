@@ -1,10 +1,10 @@
 /**
- * The topics and groups of tenants on all broker groups. A key is a kind and a name, such as
- * `queues shop%orders`. It counts once, with the highest amount that any broker group has for it. So a
- * further group can always get what another one has.
+ * The topics and groups of tenants on all broker groups. A key is a kind and a name, such as `queues
+ * shop%orders`. A key counts once, with the highest amount that any broker group has for it. So a
+ * further broker group can always get what another broker group has.
  *
  * Other brokers read a list of the keys that have changed here. When that list is twice as long as the
- * table, it begins again.
+ * table, the list begins again.
  */
 import type { NameChanges } from '../../protocol/bodies/mod.ts';
 import type { Accounts, Use } from './accounts.ts';
@@ -22,7 +22,7 @@ export class ClusterNames {
   /** `unconfirmed`: the keys from before the list of that group began again. */
   readonly #others = new Map<string, { amounts: Amounts; unconfirmed: Set<string> }>();
   #changed: string[] = [];
-  /** The position of the first of them. */
+  /** The position of the first key in `#changed`. */
   #start = 1;
 
   constructor(accounts: Accounts) {
@@ -48,7 +48,7 @@ export class ClusterNames {
     if (this.#changed.push(key) > 2 * this.#own.size + PAGE_KEYS) this.#beginList();
   }
 
-  /** Forgets the keys of this broker, and counts the others for their present owners. */
+  /** Forgets the keys of this broker, and counts the keys of other groups for their present owners. */
   reset(): void {
     this.#own.clear();
     this.#beginList();

@@ -18,7 +18,7 @@ import {
   type WaitingParts,
 } from './waiting-messages.ts';
 
-/** The pause after a count. That of bytes reads only what is new, so a longer one saves little. */
+/** The pause after a count. Counting bytes reads only what is new, so a longer pause saves little. */
 const PAUSE = { minMs: 1000, msPerItem: 0.01, ofBytesMsMax: 2000 };
 
 export interface CountParts extends WaitingParts {
@@ -128,7 +128,7 @@ export class StoreCounts {
     }
   }
 
-  /** Sets the use of the disk, and returns that of `storedBytes`. */
+  /** Sets the use of the disk, and returns the use of `storedBytes`. */
   #setBytes(account: Account, sums: Sums, compacted: number): number {
     const use = this.#parts.accounts.diskOf(account);
     const { entries, journals, owned, sent } = bytesOf(sums, use.tenant);
@@ -208,7 +208,7 @@ export class StoreCounts {
     return topic.openQueues();
   }
 
-  /** Returns the items that this has visited. */
+  /** Returns the number of items visited. */
   #add(totals: Totals, name: string, amount: number): number {
     const owner = this.#parts.accounts.findOwner(name);
     totals.set(owner, (totals.get(owner) ?? 0) + amount);

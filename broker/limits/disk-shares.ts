@@ -16,9 +16,9 @@ const TIMES_FREE_ROOM = 4;
 const MINIMUMS = 0.0125;
 /** Copies of accepted messages may go above a limit or share, so that consumers can finish them. */
 export const RETRIES_FACTOR = 2;
-/** The part of the disk that a tenant above that may add to the journals at full speed. */
+/** The part of the disk that a tenant far above its share may add to the journals at full speed. */
 const JOURNALS = 0.01;
-/** After that, the time between its requests. None waits so long that a client would give up. */
+/** Beyond that part, the time between its requests. No request waits until its client gives up. */
 const SLOWED = { stepMs: 10, waitMsMax: 1000 };
 /** Bytes that were not measured yet may need as much again for queues, index and compacted files. */
 const UNMEASURED_FACTOR = 2;
@@ -49,7 +49,7 @@ export class DiskShares {
     this.#withUsers = undefined;
   }
 
-  /** Call it after each count. Unless that `isWhole`, it may have found old records. */
+  /** Call it after each count. Unless the count `isWhole`, it may have found old records. */
   checkJournals(isWhole: boolean): void {
     const { accounts } = this.#parts;
     this.slowed.clear();
@@ -96,7 +96,7 @@ export class DiskShares {
     );
   }
 
-  /** It counts until the next count has found the record. */
+  /** The size counts until the next count has found the record. */
   add(payer: Account | undefined, size: number): void {
     if (payer !== undefined) this.#parts.accounts.diskOf(payer).added += size;
   }
@@ -118,7 +118,7 @@ export class DiskShares {
     return true;
   }
 
-  /** Never for a tenant without users, whose team has not moved in yet. */
+  /** Always false for a tenant without users, whose team has not started yet. */
   #isFarAbove(payer: Account | undefined): boolean {
     if (payer === undefined || this.hasRoom(payer, RETRIES_FACTOR)) return false;
     this.#withUsers ??= this.#parts.accounts.listTenantsWithUsers();

@@ -1,4 +1,4 @@
-/** Divides a record in which the broker keeps offsets, pops, locks or settings among their tenants. */
+/** Divides the size of a record with offsets, pops, locks or settings among the tenants concerned. */
 import {
   decodeRecord,
   halvesOf,
@@ -46,7 +46,7 @@ const JOURNALS = new Map<string, (body: never) => Item[]>([
 
 const itemsOfNote = (note: { c: string }): Item[] => [[note, note.c]];
 
-/** `record` is one of a journal, or a revive note of POP. Returns the bytes of each tenant. */
+/** `record` is a journal record, or a revive note of POP. Returns the bytes of each tenant. */
 export function divideRecord(accounts: Accounts, record: Buffer): [Account | undefined, number][] {
   const items = itemsIn(record);
   const payers = items.map(([, name, tenant]) =>

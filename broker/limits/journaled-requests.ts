@@ -1,6 +1,6 @@
 /**
- * Slows the requests that only write to a journal, once their tenant has used up its room for that
- * (`limits/disk-shares.ts`). None is refused: they advance consumption, or may take access away.
+ * Slows the requests that only write to a journal, once their tenant has used up its room in the
+ * journals (`limits/disk-shares.ts`). None is refused: they advance consumption, or may revoke access.
  */
 import { type brokerRequests, PULL_FLAG } from '../../protocol/mod.ts';
 import type { FastHandler, Handlers, Request } from '../../remoting/mod.ts';
@@ -49,7 +49,7 @@ export function withJournalRoom<H extends Partial<Handlers<Table>>>(
   return { ...handlers, ...Object.fromEntries(wrapped) };
 }
 
-/** Leaves the requests of such a tenant to the slow path. */
+/** Leaves the requests of a slowed tenant to the slow path. */
 export function whileJournalRoom(parts: JournaledParts, fast: FastHandler): FastHandler {
   return (scan, buffer, connection) =>
     findSlowed(parts, connection.userName) === undefined && fast(scan, buffer, connection);

@@ -13,7 +13,7 @@ import type { Prefixes } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { type Bytes, bytesOf, type PayerParts, Payers, type Sums } from './payers.ts';
 
-/** In one count, so that new records are counted meanwhile and the disk has time for clients. */
+/** The limit for one count, so that new records are counted too and the disk has time for clients. */
 const OLD_BYTES_MAX = 64 * 1024 * 1024;
 const CRC_BYTES = 4;
 const VERSION = 2;
@@ -35,7 +35,7 @@ export interface LogBytesParts extends PayerParts {
 type Periods = Map<number, Sums>;
 
 interface FileCount {
-  /** The log offset up to which `sums` has its records. */
+  /** The log offset up to which `sums` includes the file's records. */
   next: number;
   readonly sums: Periods;
   /** While the file is read again: the last result. */
@@ -54,9 +54,9 @@ export class LogBytes {
   readonly #parts: LogBytesParts;
   readonly #payers: Payers;
   readonly #path: string;
-  /** By their start. */
+  /** The files by their start offset. */
   readonly #files = new Map<number, FileCount>();
-  /** Those by which the files were counted; undefined before the first count. */
+  /** The prefixes by which the files were counted; undefined before the first count. */
   #prefixes: Prefixes | undefined;
   /** The files from here on are always read to their end. */
   #recentStart = 0;
@@ -71,7 +71,7 @@ export class LogBytes {
     parts.store.observe({ onLost: (from) => this.#readAgain(this.#startOf(from)) });
   }
 
-  /** Reads the new records, and some old ones that are not counted yet. True if there were none. */
+  /** Reads the new records, and some old ones that are not counted yet. True if no old one was left. */
   *follow(): Counting<boolean> {
     const { store } = this.#parts;
     const end = store.writtenEnd;

@@ -12,13 +12,13 @@ import type { Accounts } from './accounts.ts';
 import { divideRecord } from './journal-payers.ts';
 import { copyBytesOf, WAITING_TOPICS } from './waiting-messages.ts';
 
-/** Elsewhere a client can set the property that names the real topic. */
+/** In other topics, a client can set the property that names the real topic. */
 const FOR_OTHER_TOPICS = new Set([...WAITING_TOPICS, TRANSACTION_EXPIRED_TOPIC]);
 
 /** Estimates: the entries of a message in its queue and in the index, and the files of a new queue. */
 const ENTRY_BYTES = { message: 40, queue: 8192 };
 
-/** `owned` counts for the limit `storedBytes`, the others for the share of the disk. */
+/** `owned` counts for the limit `storedBytes`, the other fields for the share of the disk. */
 export type Bytes = Record<'entries' | 'journals' | 'owned' | 'sent', number>;
 export type Sums = Map<string, Bytes>;
 

@@ -13,7 +13,7 @@ export function demandOf({ counted, max, usedUpMs }: Use, nowMs: number): number
   return nowMs - usedUpMs < DEMAND_MS && max < Infinity ? max : counted;
 }
 
-/** Brokers that want less than an equal part get that. This broker and the others divide the rest. */
+/** Brokers that want less than an equal part get what they want. The other brokers divide the rest. */
 export function shareOf(rate: number, otherDemands: readonly number[]): number {
   let [left, brokers] = [rate, otherDemands.length + 1];
   for (const demand of otherDemands.toSorted((one, other) => one - other)) {

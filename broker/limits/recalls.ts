@@ -4,7 +4,7 @@ import type { MessageStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { readTimed, slotOf } from '../timers/timed-message.ts';
 
-/** If more records have its key, a recalled message counts until its time. */
+/** If more records than this have its key, a recalled message counts until its delivery time. */
 const HITS_MAX = 16;
 
 type Store = Pick<MessageStore, 'findRecord' | 'keys'>;

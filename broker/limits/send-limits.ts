@@ -1,6 +1,6 @@
 /**
- * What a message takes from tenants: the rate and the share of the disk of its sender's, and bytes, a
- * timer and light queues of the owner of its topic.
+ * What a message takes from tenants. From the sender's tenant: the rate and the share of the disk. From
+ * the owner of the topic: bytes, a timer and light queues.
  *
  * Only requests of clients come here, never the copies that a broker makes of what it has accepted.
  * `counts.ts` replaces the amounts that are added here with exact ones.
@@ -22,7 +22,7 @@ import { type DiskShares, RETRIES_FACTOR } from './disk-shares.ts';
 import { TenantRates } from './rates.ts';
 import { copiesToCome, copyBytesOf, rollsToCome, type WaitingParts } from './waiting-messages.ts';
 
-/** Users of other tenants leave the rest of a limit to its owner. */
+/** Users of other tenants may use only this part of a limit. The rest is for the owner. */
 const GRANTEES_FACTOR = 3 / 4;
 /** What a record has at least besides its body. */
 const RECORD_BYTES = 128;
@@ -53,7 +53,7 @@ export class SendLimits {
     this.#rates = new TenantRates(parts.clock, parts.accounts, 'send');
   }
 
-  /** The tenant that a message must name as its sender: in another's topic, or if it `mayNameOne`. */
+  /** The tenant that a message must name as its sender: in a foreign topic, or if it `mayNameOne`. */
   findSender(topic: Named, userName: string, mayNameOne = false): string | undefined {
     const sender = this.#accounts.findOfUser(userName);
     const isOwn = topic !== undefined && this.#accounts.findOfTopic(topic) === sender;
@@ -110,8 +110,8 @@ export class SendLimits {
 
   /**
    * Takes the timer and the new light queues of a message for `topic` that is about to be stored in
-   * `storedIn`. If a limit has no room, takes nothing and returns it; only its name if it cannot
-   * count the message.
+   * `storedIn`. If a limit has no room, takes nothing and returns that limit. Returns only the limit's
+   * name if the message cannot be counted.
    */
   take(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string) {
     if (this.#accounts.all.size === 0) return undefined;
@@ -126,7 +126,7 @@ export class SendLimits {
     if (this.#isFull(timers, topic, userName)) return timers;
     const full = this.#takeLightQueues(topic, properties, userName);
     if (full !== undefined) return full;
-    // Most transactions end before the next count. Those of the owner can block nobody else.
+    // Most transactions end before the next count. The owner's transactions can block nobody else.
     const isBrief = storedIn.name === HALF_TOPIC && copies === 1;
     if (!isBrief || this.#isGrantee(timers, userName)) timers.added++;
     return undefined;

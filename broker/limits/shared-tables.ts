@@ -1,6 +1,6 @@
 /**
  * Tables that all tenants share, and that only the memory of a broker limits. The last quarter of each
- * is kept for those who have little of it.
+ * table is reserved for those who use little of it.
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';

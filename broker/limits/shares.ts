@@ -9,13 +9,13 @@ import type { BrokerConfig } from '../config.ts';
 import type { Tenants } from '../tenants/tenants.ts';
 import type { Topics } from '../topics/topics.ts';
 
-/** Twice this much of one tenant may wait for its acknowledgement, or for a sync. */
+/** Up to twice this many bytes of one tenant may wait for their acknowledgement, or for a sync. */
 const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;
-/** With longer pauses between syncs, that window grows with them. */
+/** With longer pauses between syncs, the `unflushed` window grows with the pauses. */
 const SYNC_MS = 10;
 /** The time to find, read and store a due message, estimated. */
 const COPY = { ms: 0.03, bytesPerMs: 500_000 };
-/** The same to save and register a topic, and to create the files of a queue. */
+/** The estimated time to save and register a topic, and to create the files of a queue. */
 const TOPIC_MS = 3;
 
 type Guard = Pick<ServerParts, 'access' | 'fastAccess'>;

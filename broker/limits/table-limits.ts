@@ -21,7 +21,7 @@ import type { Accounts, Use } from './accounts.ts';
 import { ClusterNames, type Key } from './cluster-names.ts';
 
 const HOUR_MS = 3_600_000;
-/** For a group of a tenant. Each change writes all of them to the journal. */
+/** The forbidden topics of a tenant's group. Each change writes all of them to the journal. */
 const FORBIDDEN_MAX = 64;
 
 export interface TableLimitParts {
@@ -37,7 +37,7 @@ type Wanted = readonly [key: Key, amount: number, what: string];
 export class TableLimits {
   readonly names: ClusterNames;
   readonly #parts: TableLimitParts;
-  /** The group of each retry or dead-letter topic, and how many of them each group has. */
+  /** The group of each retry or dead-letter topic, and how many such topics each group has. */
   readonly #groupOf = new Map<string, string>();
   readonly #derivedCounts = new Map<string, number>();
   #ownership = 0;
@@ -187,7 +187,7 @@ export class TableLimits {
     if (use !== undefined) use.counted += change;
   }
 
-  /** A retry topic of POP has a topic that its group can read after that group. Any other name is a group. */
+  /** A POP retry topic names a group and then a topic that the group can read. Other names are groups. */
   #findGroup(derived: string): string {
     const { accounts, groups, topics } = this.#parts;
     const rest = withoutMark(derived);

@@ -1,7 +1,7 @@
 /**
- * While there are tenants, each broker asks all others of its cluster what these use there. A master
- * reports for its group, and a slave only its own rates. No request of a client waits for this, and a
- * broker that does not answer soon counts as unused.
+ * While there are tenants, each broker asks all other brokers of its cluster what the tenants use
+ * there. A master reports for its group, and a slave only its own rates. No request of a client waits
+ * for this, and a broker that does not answer soon counts as unused.
  */
 import {
   RATE_QUOTAS,
@@ -41,7 +41,7 @@ export interface UseSharingParts extends ClusterGroupParts {
 
 interface Peer {
   readonly group: string;
-  /** Whether it is the master of another group. */
+  /** Whether the peer is the master of another group. */
   readonly speaksForGroup: boolean;
   address: string;
   heardMs: number;
@@ -51,7 +51,7 @@ interface Peer {
 
 export class UseSharing {
   readonly #parts: UseSharingParts;
-  /** By id and group. They are also asked while no name server answers. */
+  /** By id and group. The peers are also asked while no name server answers. */
   readonly #peers = new Map<string, Peer>();
   #process: string | undefined;
   #measuredMs = 0;
@@ -87,7 +87,7 @@ export class UseSharing {
     return useReport.encode(report, 'standard');
   }
 
-  /** With what the other brokers of this group serve. */
+  /** Includes what the other brokers of this group serve. */
   usedInGroup(use: Use): number {
     let sum = usedHere(use);
     for (const { group, report } of this.#peers.values()) {
@@ -176,7 +176,7 @@ export class UseSharing {
       peer.isBusy = false;
     } catch (error) {
       this.#passOver(error);
-      // An older broker is asked again only after it was forgotten.
+      // A broker of an older version is asked again only after it was forgotten.
       peer.isBusy = error instanceof RemoteRefusal && peer.report === undefined;
     }
   }
@@ -215,7 +215,7 @@ export class UseSharing {
   };
 }
 
-/** A rate is that of the last period. */
+/** For a rate, returns the use in the last period. */
 export function usedHere({ added, counted, limit }: Use): number {
   return RATES.has(limit) ? counted : counted + added;
 }

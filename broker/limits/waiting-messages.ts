@@ -23,7 +23,7 @@ import { freesTimer } from './recalls.ts';
 
 export const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
 const HOUR_MS = 3_600_000;
-/** The lists of which each further item gets an entry in the index or in a light queue. */
+/** The list properties in which each further item gets an entry in the index or in a light queue. */
 const LISTS = [
   { name: PROPERTY.KEYS, separator: ' ' },
   { name: PROPERTY.INNER_MULTI_DISPATCH, separator: ',' },
@@ -31,7 +31,7 @@ const LISTS = [
 const ENTRY_BYTES = 20;
 /** A record takes about 15 microseconds, and three counts may each take a step in one turn. */
 const RECORDS_A_STEP = { min: 4, max: 128 };
-/** A message may count longer by this part of its wait. That bounds the number of sums. */
+/** A message may count for longer, by this fraction of its wait. That bounds the number of sums. */
 const ROUNDING = 1 / 128;
 
 export interface WaitingParts {
@@ -47,7 +47,7 @@ export interface WaitingParts {
 
 export interface Waiting {
   readonly owner: Account | undefined;
-  /** Whose share of the disk they take. */
+  /** The tenant whose share of the disk the messages take. */
   readonly payer: Account | undefined;
   messages: number;
   bytes: number;
@@ -97,7 +97,7 @@ export function rollsToCome(
 export class WaitingMessages {
   readonly #parts: WaitingParts;
   readonly #run = new QueueEntries();
-  /** Those of the last step. */
+  /** The recalls that the last step has found. */
   readonly #recalls: { sum: Waiting; logOffset: number }[] = [];
   #followed = new WeakMap<ConsumeQueue, Followed>();
 

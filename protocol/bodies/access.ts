@@ -1,4 +1,4 @@
-/** Users and their access rules. The names of choices are texts, so that a wrong one is refused. */
+/** Users and their access rules. Choices are read as text, so that a wrong name can be refused. */
 import {
   type BodyOf,
   body,
@@ -33,24 +33,24 @@ export const USER_QUOTAS = ['connections', ...RATE_QUOTAS] as const;
 
 /** In a change, a missing member keeps its value. */
 export const userInfo = body({
-  /** Only in answers about one user: its tenant, without `given`. */
+  /** Only in answers about one user: the user's tenant, without `given`. */
   bounds: maybe(tenantInfo),
-  /** A name in the client certificates that sign it in. In a change, an empty one removes it. */
+  /** Client certificates with this name sign the user in. In a change, an empty name removes it. */
   certificateSubject: maybe(text),
-  /** False: no signature signs it in. Answers leave it out otherwise. */
+  /** False if no signature can sign the user in. Otherwise answers leave this member out. */
   hasPassword: maybe(bool),
-  /** It has all rights within its tenant, and manages the users there. */
+  /** The user has all rights within its tenant, and manages the users there. */
   isTenantAdmin: maybe(bool),
   /** Only in Gantry: a second password that is valid too, while clients change over. */
   otherPassword: maybe(text),
   password: maybe(text),
-  /** Only in answers with `mayWithhold`, by the names of the two members for passwords. */
+  /** Only in answers with `mayWithhold`. The keys are `password` and `otherPassword`. */
   passwordVersions: maybe(tableOf(whole)),
   /** In a change, a missing limit stays and 0 removes it. */
   quota: maybe(quota),
   /** In a change, an empty name takes the user out of its tenant. */
   tenant: maybe(text),
-  /** `ISSUER:SUB` of the tokens that sign it in. In a change, an empty one removes it. */
+  /** `ISSUER:SUB` of the tokens that sign the user in. In a change, an empty text removes it. */
   tokenSubject: maybe(text),
   userStatus: maybe(text),
   userType: maybe(text),
@@ -88,7 +88,7 @@ export const storedUser = body({
   tokenSubject: maybe(text),
   userStatus: text,
   userType: text,
-  /** Of each setting and rule; see `broker/users/versions.ts`. */
+  /** The version of each setting and rule; see `broker/users/versions.ts`. */
   versions: maybe(tableOf(whole)),
 });
 export type StoredUser = BodyOf<typeof storedUser>;
@@ -111,7 +111,7 @@ export const brokerGroupList = codec(listOf(text));
 export const userChanges = body({
   brokerGroups: tableOf(knownGroup),
   hasMore: bool,
-  /** The group began empty, so it means nothing if it lacks a user. */
+  /** The group began empty, so if it lacks a user, that says nothing about the user. */
   isNew: bool,
   /** The key with which the group stores passwords. */
   keyId: maybe(text),
@@ -129,7 +129,7 @@ const users = body({
   users: tableOf(storedUser),
 });
 
-/** Its errors do not quote the text, which has passwords. */
+/** The errors of this codec do not quote the text, which has passwords. */
 export const userTable: typeof users = {
   ...users,
   decode(bytes) {

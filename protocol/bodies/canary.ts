@@ -16,13 +16,13 @@ export const CONSUMER_VERSIONS = ['stable', 'canary'] as const;
 export type ConsumerVersion = (typeof CONSUMER_VERSIONS)[number];
 
 /**
- * How far the messages of each version are consumed, by queue id. A queue without a number is at the
+ * How far the messages of each version are consumed, by queue id. A queue without an entry is at the
  * committed offset of the group.
  */
 export const canaryOffsets = body({
   /** The SQL92 expression that selects the messages of the canary. */
   messages: text,
-  /** The end of the log when a number was last changed. */
+  /** The end of the log when one of these offsets was last changed. */
   at: whole,
   stable: numberTableOf(whole),
   canary: numberTableOf(whole),

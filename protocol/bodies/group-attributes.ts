@@ -1,6 +1,6 @@
 /**
- * The attributes of consumer groups (`SubscriptionGroupAttributes`): the values that each allows,
- * and its meaning if a group does not have it. Brokers and proxies read them.
+ * The attributes of consumer groups (`SubscriptionGroupAttributes`): the allowed values and the default
+ * of each attribute. Brokers and proxies read them.
  */
 import { readExpression } from '../filters/expression.ts';
 import { FilterSyntaxError } from '../filters/words.ts';
@@ -51,7 +51,7 @@ interface Values {
   'canary.messages': string | undefined;
   /** A consumer belongs to the canary if its client id contains this text. */
   'canary.consumers': string | undefined;
-  /** The messages of a canary go to the stable consumers when it has been absent for this long. */
+  /** If the canary is absent for this long, its messages go to the stable consumers. */
   'canary.timeout.seconds': number;
 }
 

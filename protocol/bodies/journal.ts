@@ -43,7 +43,7 @@ const removalsEntry = body({
   /** The log before this offset may be removed, once the record at the log offset `at` is confirmed. */
   logStart: whole,
   at: whole,
-  /** The master's time, and the times before it that do not count as age. */
+  /** The master's time. `gaps` are the earlier periods that do not count as age. */
   nowMs: whole,
   gaps: listOf(body({ fromMs: whole, toMs: whole })),
 });
@@ -70,7 +70,7 @@ const tieredFile = body({
   unused: listOf(body({ first: whole, end: whole, sinceMs: whole })),
   /** All its objects have been removed. */
   isEmpty: maybe(bool),
-  /** The bucket lacks a part of it. Brokers that have the file keep it until it is uploaded again. */
+  /** The bucket lacks a part of the file. Brokers keep their copy until it is uploaded again. */
   isIncomplete: maybe(bool),
 });
 export type TieredFile = BodyOf<typeof tieredFile>;
@@ -83,11 +83,11 @@ function entriesOf<T>(value: Shape<T>) {
   return maybe(listOf(body({ key: text, value: maybe(value) })));
 }
 
-/** Its members are applied in this order. A reader ignores tables that it does not know. */
+/** The members are applied in this order. A reader ignores tables that it does not know. */
 export const journalRecord = body({
   /** The records from here to the one with `endsSnapshot` name every key that exists. */
   beginsSnapshot: maybe(bool),
-  /** The same up to `endsSpare`, but without the queues. These messages have the flag 1. */
+  /** Like `beginsSnapshot`, up to `endsSpare` and without the queues. These messages have the flag 1. */
   beginsSpare: maybe(bool),
   /** These topics were deleted with their messages and offsets. */
   deletedTopics: maybe(listOf(text)),

@@ -119,7 +119,7 @@ const lightBacklogRow = body({
   unread: tableOf(whole),
   /** The messages of queues that no group reads. */
   unclaimed: whole,
-  /** By name; absent if there are too many. `messages` may include expired ones, unless all are. */
+  /** By name; absent if there are too many. `messages` may count expired messages, unless all expired. */
   queues: maybe(tableOf(body({ messages: whole, readers: listOf(text) }))),
 });
 export type LightBacklog = BodyOf<typeof lightBacklogRow>;
@@ -129,9 +129,9 @@ export const lightBacklogs = body({ backlogs: listOf(lightBacklogRow) });
 
 /** `lmqConsumerOffset.json`. With `enableLmq`, RocketMQ keeps all offsets there, by `topic@group`. */
 export const lightOffsetsFile = body({
-  /** Only in Gantry's file. RocketMQ saves it again without this member. */
+  /** Only in Gantry's file. RocketMQ drops this member when it saves the file. */
   isExported: maybe(bool),
-  /** Of groups whose names begin with `%LMQ%`, for queue 0. */
+  /** The offsets in queue 0 of the groups whose names begin with `%LMQ%`. */
   lmqOffsetTable: tableOf(whole),
   offsetTable: tableOf(numberTableOf(whole)),
 });

@@ -1,7 +1,7 @@
-/** Only in Gantry: the messages that a site has given up for the log of the other site (ADR 67). */
+/** Only in Gantry: the messages that a site has dropped to follow the log of the other site (ADR 67). */
 import { type BodyOf, body, bool, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
 
-/** What a resend can do with a message. One that `stays` needs a person. */
+/** The outcomes of resending a message. With `stays`, a person must deal with the message. */
 export const RESEND_OUTCOMES = {
   sent: { stays: false, text: 'sent' },
   present: { stays: false, text: 'at the primary already' },
@@ -29,11 +29,11 @@ const tailSummary = body({
 export type TailSummary = BodyOf<typeof tailSummary>;
 
 const lostTail = body({
-  /** Of its last record. */
+  /** The epoch of the tail's last record. */
   epoch: whole,
   from: whole,
   end: whole,
-  /** Absent while the broker reads it. */
+  /** Absent while the broker is still reading the tail. */
   summary: maybe(tailSummary),
 });
 export type LostTail = BodyOf<typeof lostTail>;
@@ -51,6 +51,6 @@ const lostMessage = body({
 export type LostMessage = BodyOf<typeof lostMessage>;
 export const lostMessages = body({ messages: listOf(lostMessage) });
 
-/** The numbers of messages by outcome, and why some stay, by topic. */
+/** The number of messages with each outcome, and for each topic why some messages stay. */
 export const resendResult = body({ counts: tableOf(whole), problems: tableOf(text) });
 export type ResendResult = BodyOf<typeof resendResult>;

@@ -19,7 +19,7 @@ import { dataVersion, messageQueue, subscriptionData } from './shared-types.ts';
 export const resetOffsets = body({ offsetTable: beanTableOf(messageQueue, whole) });
 export type ResetOffsets = BodyOf<typeof resetOffsets>;
 
-/** The same for clients in C++. */
+/** Like `resetOffsets`, for clients in C++. */
 export const resetOffsetsForCpp = body({
   offsetTable: listOf(body({ brokerName: text, offset: whole, queueId: whole, topic: text })),
 });
@@ -57,9 +57,9 @@ export type ConsumeStatsList = BodyOf<typeof consumeStatsList>;
 
 /** Only in Gantry: whether consumers may have offsets from a lost end of the log. */
 export const lossEntry = body({
-  /** That of the last master. It rises with each change of sites. */
+  /** The generation of the last master. It rises with each change of sites. */
   generation: whole,
-  /** Until that time, offsets of messages from this log offset on are checked. */
+  /** Until `untilMs`, the offsets of messages from the log offset `logEnd` on are checked. */
   watch: maybe(body({ isPromotion: bool, logEnd: whole, untilMs: whole })),
 });
 export type LossEntry = BodyOf<typeof lossEntry>;
@@ -78,7 +78,7 @@ export const consumerOffsetTable = body({
   groupTopicMap: maybe(tableOf(listOf(text))),
   /** Only in Gantry's file: `gantry-users.json` exists. */
   hasUsers: maybe(bool),
-  /** The same for `gantry-tier.json`. */
+  /** Only in Gantry's file: `gantry-tier.json` exists. */
   hasTier: maybe(bool),
   /** Only in Gantry's file: the saved tables include the metadata journal before this offset. */
   journalOffset: maybe(whole),

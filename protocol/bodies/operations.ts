@@ -68,17 +68,17 @@ export const forcedElection = body({
   masterEpoch: whole,
   /** The broker that becomes the master. */
   brokerId: whole,
-  /** All brokers of the group. Of one that is down, the numbers are the last that were heard. */
+  /** All brokers of the group. A broker that is down has the numbers that it last reported. */
   replicas: listOf(
     body({
       address: text,
       brokerId: whole,
       confirmOffset: maybe(whole),
-      /** The last one in its log. */
+      /** The last epoch in the broker's log. */
       epoch: maybe(whole),
       isAlive: bool,
       maxOffset: maybe(whole),
-      /** Whether the controllers count on it to have every confirmed record. */
+      /** Whether the controllers count on this broker to have every confirmed record. */
       wasComplete: bool,
     }),
   ),

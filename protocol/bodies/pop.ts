@@ -43,7 +43,7 @@ export const orderInfo = body({
   i: whole,
   /** When the queue was last consumed. */
   l: whole,
-  /** The first queue offset, then the distance of each other one from it. */
+  /** The first queue offset, then the distance of each further offset from the first. */
   o: listOf(whole),
   /** By offset: how often the message was delivered before. */
   oc: maybe(numberTableOf(whole)),
@@ -61,14 +61,14 @@ export type OrderInfoTable = BodyOf<typeof orderInfoTable>;
 
 /** A message of the revive topic: a checkpoint (tag `ck`) or an acknowledgement (`ack`, `bAck`). */
 export const reviveNote = body({
-  /** Of acknowledgements: one offset, or -1 and a list. */
+  /** In acknowledgements: one offset, or -1 and a list. */
   ao: maybe(whole),
   aol: maybe(listOf(whole)),
-  /** Of checkpoints: one bit for each acknowledged message. */
+  /** In checkpoints: one bit for each acknowledged message. */
   bm: maybe(int),
   bn: maybe(text),
   c: text,
-  /** Of checkpoints: the distance of each message from `so`; if absent, `n` messages in a row. */
+  /** In checkpoints: the distance of each message from `so`; if absent, `n` messages in a row. */
   d: maybe(listOf(whole)),
   it: maybe(whole),
   n: maybe(int),
@@ -77,7 +77,7 @@ export const reviveNote = body({
   reviveTime: maybe(whole),
   ro: maybe(whole),
   so: whole,
-  /** Of checkpoints: the next delivery is no retry. */
+  /** In checkpoints: the next delivery does not count as a retry. */
   sp: maybe(bool),
   t: text,
 });
@@ -88,7 +88,7 @@ const popJournalEntry = body({
   topic: text,
   group: text,
   queueId: int,
-  /** Where the next pop begins; -1: at the committed offset. Absent: it and the next two are unchanged. */
+  /** Where the next pop begins; -1: the committed offset. If absent, `lock` and `ahead` stay too. */
   next: maybe(whole),
   lock: maybe(orderInfo),
   ahead: maybe(versionAhead),

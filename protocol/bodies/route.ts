@@ -47,7 +47,7 @@ const topicQueueMapping = {
 export const topicQueueMappingInfo = body(topicQueueMapping);
 export type TopicQueueMappingInfo = BodyOf<typeof topicQueueMappingInfo>;
 
-/** A physical queue that holds a part of a logical one. -1 means "not known yet". */
+/** A physical queue that holds a part of a logical queue. -1 means "not known yet". */
 const logicQueueMappingItem = body({
   bname: text,
   endOffset: orElse(-1, whole),
@@ -78,14 +78,14 @@ export type TopicRouteData = BodyOf<typeof topicRouteData>;
 
 /** The queues of a static topic, as its clients know them. */
 export interface LogicalQueues {
-  /** The name that stands for all of their brokers, so that a queue keeps its name when it moves. */
+  /** One broker name for all these queues, so that a queue keeps its name when it moves. */
   readonly brokerName: string;
   readonly count: number;
-  /** The broker that serves each queue now, by id. It lacks those whose brokers are down. */
+  /** The broker that serves each queue now, by queue id. Queues whose brokers are down are absent. */
   readonly servers: ReadonlyMap<number, string>;
 }
 
-/** Undefined for other topics. While a queue moves, two brokers claim it: the newer claim wins. */
+/** Undefined unless the topic is static. If two brokers claim a moving queue, the newer claim wins. */
 export function findLogicalQueues({
   topicQueueMappingByBroker: mappings,
 }: Pick<TopicRouteData, 'topicQueueMappingByBroker'>): LogicalQueues | undefined {

@@ -1,7 +1,7 @@
-/** What metrics and findings make of the status of a site's elected broker. */
+/** The state and the lag of a site for metrics and findings, from the status of its elected broker. */
 import type { SiteStatus } from './site.ts';
 
-/** `waiting`: as far as this site knows, neither takes messages. `conflict`: both do. */
+/** `waiting`: as far as this site knows, neither site takes messages. `conflict`: both sites do. */
 export type SiteState = 'primary' | 'standby' | 'waiting' | 'conflict';
 
 export function siteStateOf({ own, peer, peerAddress }: SiteStatus): SiteState {
@@ -10,7 +10,7 @@ export function siteStateOf({ own, peer, peerAddress }: SiteStatus): SiteState {
   return own.isPrimary || isOtherServing === false ? 'waiting' : 'standby';
 }
 
-/** The age of the standby's copy: by the clock of the primary, unless that does not answer. */
+/** The age of the standby's copy. It uses the primary's clock if the primary answers. */
 export function findStandbyLagMs({ own, peer, peerAddress }: SiteStatus): number | undefined {
   const untilMs = (own.isPrimary ? peer : own)?.completeUntilMs;
   const { nowMs } = own.isPrimary || peerAddress === undefined ? own : (peer ?? own);

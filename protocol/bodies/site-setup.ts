@@ -2,10 +2,10 @@
 import { type BodyOf, body, listOf, maybe, tableOf, text } from '../codecs/body.ts';
 
 export const siteSetup = body({
-  /** All broker groups of the site, and those that have a master there. */
+  /** All broker groups of the site. `servedGroups` are the groups that have a master there. */
   groups: listOf(text),
   servedGroups: listOf(text),
-  /** Of the key that encrypts new passwords. */
+  /** The id of the key that encrypts new passwords. */
   keyId: maybe(text),
   /** The options that decide what clients may do. */
   settings: tableOf(text),
@@ -26,7 +26,7 @@ interface Described {
   readonly setup?: SiteSetup | undefined;
 }
 
-/** What clients may notice after a change of sites. It fails a drill, but prevents no switchover. */
+/** Differences that clients may notice after a change of sites. They fail a drill, not a switchover. */
 export function findSiteDifferences(primary?: Described, standby?: Described): string[] {
   const [from, to] = [primary?.setup, standby?.setup];
   if (from === undefined || to === undefined) return [];

@@ -6,7 +6,7 @@ import { siteSetup } from './site-setup.ts';
 /** Epochs have 31 bits, so a group can change sites 2,146 times. */
 const EPOCHS_A_GENERATION = 1_000_000;
 const GENERATION_MAX = 2146;
-/** A standby counts as current within this time. In a switchover, no site takes messages while it copies the rest. */
+/** A standby with at most this lag is current. In a switchover, sends stop while it copies the rest. */
 export const BEHIND_MS_MAX = 5000;
 
 /** All epochs of one generation belong to one site. The epoch -1 gives -1. */
@@ -18,9 +18,9 @@ export const siteReport = body({
   clusterName: text,
   brokerName: text,
   siteName: text,
-  /** Whether its controllers have elected this broker. Only then does it speak for its site. */
+  /** Whether the controllers have elected this broker. Only an elected broker speaks for its site. */
   isElected: bool,
-  /** Of the last election at its site. */
+  /** The epoch of the last election at this site. */
   epoch: whole,
   /** The epoch of the last byte of its log, or -1; and the end of that log. */
   logEpoch: whole,
@@ -32,9 +32,9 @@ export const siteReport = body({
   /** Whether enough brokers of its site have the whole log. */
   isConfirmed: bool,
   nowMs: whole,
-  /** At a standby: it has every message that was acknowledged before this time. */
+  /** At a standby: the site has every message that was acknowledged before this time. */
   completeUntilMs: maybe(whole),
-  /** At an idle primary: all that its group has acknowledged before this time is before `logEnd`. */
+  /** At an idle primary: every message acknowledged before this time lies before `logEnd`. */
   idleAtMs: maybe(whole),
   /** Why this site is not ready for a switchover. */
   obstacles: listOf(text),
@@ -57,7 +57,7 @@ export const siteStatus = body({
   missed: maybe(missedLog),
   /** The broker groups that the other site had when it last answered. */
   peerGroups: listOf(text),
-  /** How many messages this broker keeps that the other site lacked when it was promoted. */
+  /** The number of messages kept here that the other site lacked when that site was promoted. */
   lostMessages: maybe(whole),
 });
 export type SiteStatus = BodyOf<typeof siteStatus>;

@@ -4,8 +4,8 @@ import { type BodyOf, body, listOf, maybe, tableOf, text, whole } from '../codec
 import { Failure } from '../failures/failures.ts';
 
 /**
- * Rates are those of the last minute. Unread queues are write queues that are no read queues. Later
- * versions may append items.
+ * Rates cover the last minute. Unread queues are write queues that are not read queues. Later versions
+ * may append items.
  */
 export type TopicSummaryEntry = readonly [
   topic: string,
@@ -17,7 +17,7 @@ export type TopicSummaryEntry = readonly [
   unreadQueues: number,
   /** Empty or absent, unless the topic is compacted, or has a retention of its own. */
   cleanup?: { readonly isCompacted?: boolean; readonly retentionHours?: number },
-  /** Only of a retry topic: the groups that it belongs to. */
+  /** Only for a retry topic: the groups that the topic belongs to. */
   owners?: readonly string[],
 ];
 

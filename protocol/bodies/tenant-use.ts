@@ -15,9 +15,9 @@ const nameChanges = body({
 });
 export type NameChanges = BodyOf<typeof nameChanges>;
 
-/** What a broker tells the others. Figures that are 0 are left out. */
+/** What a broker tells the other brokers. Figures that are 0 are left out. */
 export const useReport = body({
-  /** The rates that it wants. */
+  /** The rates that the broker wants. */
   demand: tableOf(tableOf(whole)),
   names: maybe(nameChanges),
   /** Positions are valid only for one process. */
@@ -28,7 +28,7 @@ export type UseReport = BodyOf<typeof useReport>;
 
 export const TENANT_LIMIT_NAMES = Object.keys(TENANT_LIMITS) as readonly TenantLimit[];
 
-/** Each broker group has a part of these. Of the other limits, the highest figure counts. */
+/** The use of these limits is summed over the broker groups. For other limits the highest use counts. */
 export const SUMMED_LIMITS: ReadonlySet<TenantLimit> = new Set([
   'liteTopics',
   'timers',

@@ -25,7 +25,7 @@ export const DEFAULT_USERS_MAX = 100;
 const tenantSettings = body({
   /** By the names in `TENANT_LIMITS`. */
   limits: tableOf(whole),
-  /** Of the names of its topics, groups and users. */
+  /** The prefixes of the names of the tenant's topics, groups and users. */
   prefixes: listOf(text),
   /** Its share of a busy broker, relative to other tenants. */
   weight: whole,
@@ -40,18 +40,18 @@ export const tenantChange = body({
 });
 export type TenantChange = BodyOf<typeof tenantChange>;
 
-/** The users of `tenant` may get rules for these actions on a topic that it does not own. */
+/** The users of `tenant` may get rules for these actions on a topic of another owner. */
 const grant = body({ actions: listOf(text), tenant: text, topic: text });
 export type Grant = BodyOf<typeof grant>;
 
 export const tenantInfo = body({
-  /** Of its topics, to other tenants. */
+  /** The grants of this tenant's topics to other tenants. */
   given: listOf(grant),
   limits: tableOf(whole),
   name: text,
   prefixes: listOf(text),
   received: listOf(grant),
-  /** Only for the check of a user: the topics whose grants to it have ended. */
+  /** Only for the check of a user: the topics whose grants to this tenant have ended. */
   revoked: maybe(listOf(text)),
   weight: whole,
 });
@@ -60,8 +60,8 @@ export type TenantInfo = BodyOf<typeof tenantInfo>;
 export const tenantList = codec(listOf(tenantInfo));
 
 /**
- * A disk format. The key of a tenant is its name, and that of a grant is `TENANT TOPIC`. An entry with
- * only a version was deleted.
+ * A disk format. A tenant's key is its name, and a grant's key is `TENANT TOPIC`. An entry with only a
+ * version was deleted.
  */
 export const tenantEntry = body({
   grant: maybe(grant),

@@ -16,7 +16,7 @@ const PAUSE = 16;
 
 export class ByteTemplate {
   readonly #words: Int32Array;
-  /** Each two words as a double, to skip equal ones at once. A NaN equals nothing. */
+  /** Each pair of words as a double, to skip equal pairs in one step. A NaN equals nothing. */
   readonly #pairs: Float64Array;
   /** For each word, all bits set in bytes that must be equal. */
   readonly #fixed: Int32Array;

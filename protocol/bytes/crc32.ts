@@ -31,7 +31,7 @@ export function crc32(buffer: Buffer, start: number, end: number): number {
   return fullCrc(buffer, start, end) & MASK;
 }
 
-/** With all 32 bits, which `extendCrc` and `joinCrcs` need. */
+/** The CRC with all 32 bits, which `extendCrc` and `joinCrcs` need. */
 export function fullCrc(buffer: Buffer, start: number, end: number): number {
   if (end - start < CALL_FROM_BYTES) return slicingBy8(buffer, start, end);
   const isWhole = start === 0 && end === buffer.length;
@@ -42,7 +42,7 @@ export function maskCrc(full: number): number {
   return full & MASK;
 }
 
-/** The CRC of the bytes whose CRC is `before`, followed by [start, end). That of no bytes is 0. */
+/** Continues the CRC `before` over the bytes [start, end). The CRC of no bytes is 0. */
 export function extendCrc(before: number, view: DataView, start: number, end: number): number {
   const t = table;
   let crc = ~before;
@@ -73,7 +73,7 @@ export function joinCrcs(first: number, second: number, secondBytes: number): nu
   return crc ^ second;
 }
 
-/** By `power`: what 2 ** power bytes of zeros make of each byte of a CRC. */
+/** By `power`: how each byte of a CRC changes when 2 ** power zero bytes are appended. */
 const zerosTables: Int32Array[] = [];
 
 function zerosTable(power: number): Int32Array {

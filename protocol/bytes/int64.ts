@@ -59,7 +59,7 @@ export function readInt64(buffer: Buffer, position: number): Int64 {
   return Math.abs(value) < MAX ? value : int64Of(buffer.readBigInt64BE(position));
 }
 
-/** Returns the position after it. */
+/** Returns the position after the number. */
 export function writeLong(buffer: Buffer, value: Int64, position: number): number {
   if (typeof value === 'bigint') return buffer.writeBigInt64BE(value, position);
   if (value >= MAX || value <= -MAX) {

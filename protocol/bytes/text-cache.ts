@@ -20,7 +20,7 @@ export class TextCache {
   read(hint: number, buffer: Buffer, view: DataView, start: number, end: number): string {
     const length = end - start;
     if (length > BYTES_MAX) return buffer.toString('utf8', start, end);
-    // Such as queue ids, which differ each time.
+    // Single characters, such as queue ids, differ each time, so they are not cached.
     if (length === 1 && view.getInt8(start) >= 0) return String.fromCharCode(view.getInt8(start));
     const place = hint % PLACES;
     const at = place * BYTES_MAX;

@@ -73,7 +73,7 @@ export const group: Field<string> = { ...text, resource: 'group' };
 
 export type Boundary = 'LOWER' | 'UPPER';
 
-/** Selects one of several messages with the same time. As in Java, the lower one by default. */
+/** Selects one of several messages with the same time. As in Java, the default is the lower bound. */
 export const boundary: Field<Boundary> = {
   parse: (raw) => (raw.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER'),
   print: (value) => value,

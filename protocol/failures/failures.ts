@@ -320,5 +320,5 @@ export function findFailure(code: number): FailureName | undefined {
   return byCode.get(code);
 }
 
-/** Ends the refusal of a record that is in the log. A replica must not take it for a missing one. */
+/** Ends the text that refuses a record in the log, so that a replica does not think it is missing. */
 export const WITHHELD_RECORD = 'the record is internal or has expired';

@@ -21,29 +21,29 @@ import { FilterSyntaxError, Words } from './words.ts';
 
 export interface Evaluate {
   (properties: PropertyLookup): Value;
-  /** Of a whole expression: its names, constants, signs and parentheses. Its time grows with them. */
+  /** The number of names, constants, signs and parentheses in a whole expression: a measure of cost. */
   readonly valueCount?: number;
 }
 
 /** A part of an expression. */
 interface Part {
   readonly evaluate: Evaluate;
-  /** Name of the property that it is. */
+  /** The name of the property, if the part is a property. */
   readonly name?: string;
-  /** Absent unless it is a constant. */
+  /** Absent unless the part is a constant. */
   readonly constant?: Exclude<Value, typeof FAILED>;
-  /** Whether it is true, false or unknown, and never another value. */
+  /** Whether the part is always true, false or unknown. */
   readonly isCondition: boolean;
 }
 
 /** Deeper parentheses and chains of NOT are refused, since each takes a place on the stack. */
 const DEPTH_MAX = 200;
-/** The same for comparisons that follow each other directly, as in `a = b = c`. */
+/** The limit for comparisons that follow each other directly, as in `a = b = c`. */
 const CHAINED_MAX = 1000;
 /** Bounds the time for one message. The texts of a list do not count, because they form a set. */
 const VALUES_MAX = 50_000;
 
-/** Throws a `FilterSyntaxError`. Whoever evaluates it lets only messages pass for which it is true. */
+/** Throws a `FilterSyntaxError`. A message passes the filter only if the expression is true for it. */
 export function readExpression(text: string): Evaluate {
   const reader = new Reader(text);
   const { evaluate } = conditionOf(reader.disjunction());
@@ -234,7 +234,7 @@ function integer(text: string): TypedNumber {
 
 function decimal(text: string): TypedNumber {
   const value = Number(text);
-  // RocketMQ refuses 0.0 too, and an expression must mean the same to both.
+  // RocketMQ refuses 0.0 too, and an expression must mean the same in RocketMQ and Gantry.
   if (Number.isFinite(value) && value > 0) return { type: 'double', value };
   throw new FilterSyntaxError(`${text} is out of range: decimal numbers are above 0 and finite`);
 }
@@ -257,7 +257,7 @@ function conditionOf(part: Part): Part {
   return condition((properties) => (part.evaluate(properties) === null ? null : false));
 }
 
-/** `OR` if `decisive` is true, `AND` if it is false: the value of one part that decides alone. */
+/** `OR` if `decisive` is true, else `AND`. One part with the value `decisive` decides the result. */
 function joined(parts: readonly Part[], decisive: boolean): Part {
   if (parts.length === 1) return parts[0] as Part;
   const conditions = parts.map((part) => conditionOf(part).evaluate);
@@ -356,7 +356,7 @@ function membership({ name, evaluate }: Part, texts: readonly string[], isNegate
   });
 }
 
-/** False for everything but a text, and for an empty `wanted`, with `NOT` too. */
+/** False if the value is not a text or `wanted` is empty, even with `NOT`. */
 function textTest({ evaluate }: Part, wanted: string, isNegated: boolean, test: TextTest): Part {
   return condition((properties) => {
     if (wanted === '') return false;

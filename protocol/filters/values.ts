@@ -1,6 +1,7 @@
 /**
- * The values in a filter expression, and how RocketMQ compares them. Every property of a message is
- * a text, which becomes what it is compared with: a whole number, a decimal number or a boolean.
+ * The values in a filter expression, and how RocketMQ compares them. Every property of a message is a
+ * text. A comparison converts it to the type of the other side: a whole number, a decimal number or a
+ * boolean.
  */
 
 /** A number with its type in Java, which decides which texts it can be compared with. */

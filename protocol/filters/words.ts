@@ -7,7 +7,7 @@ export interface Word {
   readonly kind: 'name' | 'keyword' | 'integer' | 'decimal' | 'text' | 'symbol' | 'end';
   /** Keywords in upper case; texts without their quotes. */
   readonly text: string;
-  /** Position in the expression, for messages. */
+  /** Position in the expression, for error messages. */
   readonly at: number;
 }
 
@@ -53,7 +53,7 @@ export class Words {
     this.#text = text;
   }
 
-  /** The next word, which stays the next one. */
+  /** Returns the next word without taking it. */
   peek(): Word {
     this.#next ??= this.#read();
     return this.#next;

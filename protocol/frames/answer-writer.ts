@@ -19,7 +19,7 @@ export class Piece {
     for (let index = 0; index < this.#words.length; index++) {
       this.#words[index] = padded.readDoubleLE(index * WORD_BYTES);
     }
-    // The bits of a NaN may change. No UTF-8 text reads as one.
+    // The bits of a NaN may change. No UTF-8 text reads as a NaN.
     if (this.#words.includes(Number.NaN)) throw new RangeError('A piece must not read as NaN');
   }
 

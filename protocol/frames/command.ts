@@ -21,8 +21,8 @@ export interface Command extends CommandHeader {
 }
 
 /**
- * The number of RocketMQ 5.3.3. Every frame contains it. No client or tool up to 5.5.1 chooses its
- * behaviour by a later number, so they use the newer requests all the same.
+ * The version number of RocketMQ 5.3.3. Every frame contains it. No client or tool up to 5.5.1 checks
+ * for a higher number, so they still use the newer requests.
  */
 export const VERSION = 479;
 

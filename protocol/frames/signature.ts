@@ -8,11 +8,11 @@ import type { Command } from './command.ts';
 export interface Credentials {
   /** The name of a user. */
   readonly accessKey: string;
-  /** Its password; empty if a token or a certificate signs it in. */
+  /** The user's password; empty if a token or a certificate signs the user in. */
   readonly secretKey: string;
   /** A token of an issuer that the servers trust. It is read for each request. */
   readonly securityToken?: string | undefined;
-  /** For a dashboard: the person for whom the user calls, with rules that narrow its rights. */
+  /** For a dashboard: the person for whom the user calls, with rules that narrow the user's rights. */
   readonly person?: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export const CLIENT_USER = 'gantryClientUser';
 export const CLIENT_ADDRESS = 'gantryClientAddress';
 /** The id of a gRPC client that pulls. It is the same through all proxies. */
 export const CLIENT_ID = 'gantryClientId';
-/** A proxy that enforces rules sets it where only the broker can see the topic. */
+/** A proxy that enforces rules sets this field if only the broker can see the topic. */
 export const ENFORCES_RULES = 'gantryEnforcesRules';
 /** Holds `person` of the credentials. */
 export const PERSON = 'gantryPerson';
@@ -75,8 +75,8 @@ export const SERVER_ROLES = ['broker', 'controller', 'nameserver', 'operator', '
 export type ServerRole = (typeof SERVER_ROLES)[number];
 
 /**
- * The identity of one role. It follows from the user of the servers, which cannot be computed from
- * it. Credentials that are those of the role already stay as they are.
+ * The credentials of one role. They are derived from the shared user of the servers, and do not reveal
+ * its password. Credentials that already belong to the role are returned unchanged.
  */
 export function roleCredentials(shared: Credentials, role: ServerRole): Credentials {
   if (shared.accessKey.endsWith(`@${role}`)) return shared;
@@ -101,7 +101,7 @@ export function isTextSignedWith(text: string, signature: string, secretKey: str
   return isSameSecret(signature.toLowerCase(), expected);
 }
 
-/** Takes the same time wherever the texts differ. */
+/** Takes constant time, wherever the texts differ. */
 function isSameSecret(given: string, expected: string): boolean {
   const [one, other] = [Buffer.from(given), Buffer.from(expected)];
   return one.length === other.length && timingSafeEqual(one, other);

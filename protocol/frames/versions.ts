@@ -1,14 +1,14 @@
 /** The names of RocketMQ's versions: clients and servers send numbers. */
 
 /**
- * The snapshot of 4.0.0. From here on, each minor version has ten patch versions, and each of these
- * has two numbers.
+ * The number of the 4.0.0 snapshot. From here on, each minor version has ten patch versions, and each
+ * patch version has two numbers: snapshot and release.
  */
 const FIRST = 212;
-/** What follows 5.9.9. */
+/** The first number after 5.9.9. */
 const END = 612;
 
-/** As in RocketMQ, `V5_3_3`. Earlier ones than 4.0.0 are `V3`. */
+/** The name as in RocketMQ, such as `V5_3_3`. Versions before 4.0.0 are `V3`. */
 export function versionName(version: number): string {
   if (version >= END) return 'HIGHER_VERSION';
   if (!(version >= FIRST)) return 'V3';

@@ -99,7 +99,7 @@ export function decodeBatch(batch: Buffer): BatchItem[] {
   return items;
 }
 
-/** The number of messages in a batch; for a malformed one, of those before the fault. */
+/** The number of messages in a batch. In a malformed batch, only those before the fault count. */
 export function countBatch(batch: Buffer): number {
   let count = 0;
   for (let position = 0; position + FIXED_BYTES <= batch.length; count++) {
@@ -111,8 +111,8 @@ export function countBatch(batch: Buffer): number {
 }
 
 /**
- * The messages of a record: those of the batch that it holds, or the one that it is. They differ
- * only in content and queue offset.
+ * The messages of a record: all messages of its batch, or else the record itself. They differ only in
+ * content and queue offset.
  */
 export function messagesIn(record: DecodedRecord): DecodedRecord[] {
   if ((record.sysFlag & WHOLE_BATCH) !== WHOLE_BATCH) return [record];

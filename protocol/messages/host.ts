@@ -23,7 +23,7 @@ const KNOWN_HOSTS = 251;
 /** By a hash of port and address. A new host replaces the one in its place. */
 const knownHosts = Array<Host | undefined>(KNOWN_HOSTS).fill(undefined);
 
-/** Like `readHost`, but a recent host is the same object again. `view` has the same bytes. */
+/** Like `readHost`, but reuses the object of a recent host. `view` has the same bytes as the buffer. */
 export function readKnownHost(
   buffer: Buffer,
   view: DataView,
@@ -40,7 +40,7 @@ export function readKnownHost(
   return isKnown ? known : (knownHosts[place] = readHost(buffer, position, bytes));
 }
 
-/** Returns the position after it. */
+/** Returns the position after the host. */
 export function writeHost(buffer: Buffer, { address, port }: Host, position: number): number {
   address.copy(buffer, position);
   return buffer.writeInt32BE(port, position + address.length);

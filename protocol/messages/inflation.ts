@@ -1,10 +1,10 @@
 /**
- * The only way in which a server decompresses a message body. A body of 2 kB may become 64 MiB, so
- * all requests of a process take turns: after each MiB, also of a failed attempt, the line pauses and
+ * The only way in which a server decompresses a message body. A body of 2 kB may become 64 MiB, so all
+ * requests of a process wait in a line. After each MiB, even of a failed attempt, the line pauses and
  * other clients are served. Small bodies have their own line, and never wait behind large ones.
  *
- * A caller asks for one body at a time, and lets go of it before it asks for the next. So a line
- * is no longer than the number of running requests.
+ * A caller asks for one body at a time, and releases it before asking for the next. So a line is no
+ * longer than the number of running requests.
  */
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import { BODY_BYTES_MAX, decompress } from './compression.ts';
@@ -20,7 +20,7 @@ interface StoredBody {
 /** A process has one clock, also in a simulation. */
 const linesByClock = new WeakMap<Clock, { readonly small: Line; readonly large: Line }>();
 
-/** The original body, or why it cannot be had. */
+/** Resolves with the original body, or with the reason why it cannot be decompressed. */
 export async function inflateInTurn(
   clock: Clock,
   stored: StoredBody,
@@ -35,7 +35,7 @@ export async function inflateInTurn(
 
 class Line {
   readonly #clock: Clock;
-  /** Read and made since the last pause. */
+  /** The bytes that were read and produced since the last pause. */
   #bytes = 0;
   #pause: Promise<void> | undefined;
 

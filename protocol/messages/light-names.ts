@@ -17,7 +17,7 @@ export const LITE_TOPIC_BYTES_MAX = 120;
 
 const USUAL_NAME = /^[\w%$-]{1,255}$/;
 
-/** Also for groups: those with such a name need no settings. */
+/** Also applies to groups: a group with such a name needs no settings. */
 export function isLightName(name: string): boolean {
   return name.startsWith(LIGHT_PREFIX);
 }
@@ -31,7 +31,7 @@ export function liteQueueOf(parent: string, liteTopic = ''): string {
   return `${LITE_PREFIX}${parent}$${liteTopic}`;
 }
 
-/** Undefined for any other light queue. */
+/** Returns undefined for a light queue that is not the queue of a lite topic. */
 export function splitLiteQueue(name: string): [parent: string, liteTopic: string] | undefined {
   const end = isLiteQueue(name) ? name.indexOf('$', LITE_PREFIX.length) : -1;
   return end < 0 ? undefined : [name.slice(LITE_PREFIX.length, end), name.slice(end + 1)];
@@ -47,7 +47,7 @@ export function feedsLightQueues(topic: string): boolean {
 export function findLightNameProblem(name: string): string | undefined {
   if (!isLightName(name)) return `it does not begin with ${LIGHT_PREFIX}`;
   if (USUAL_NAME.test(name)) return undefined;
-  // The name is that of a folder, an item of a list, and the first half of a key: see `halvesOf`.
+  // The name is used as a folder name, a list item and the first half of a key: see `halvesOf`.
   return findTextProblem(name, /[\p{Cc}/,]|@%LMQ%/u);
 }
 

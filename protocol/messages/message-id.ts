@@ -20,7 +20,7 @@ export function offsetMessageId(storeHost: Host, logOffset: number): string {
 /** Like `offsetMessageId`, and faster for many ids of one host. */
 export function offsetMessageIds(storeHost: Host): (logOffset: number) => string {
   let knownHigh = Number.NaN;
-  /** All of an id but its last 32 bits. */
+  /** The id without its last 32 bits. */
   let start = '';
   return (logOffset) => {
     const high = Math.floor(logOffset / 2 ** 32);
@@ -71,7 +71,7 @@ export function uniqueKeys(
     .toUpperCase();
   let counter = 0;
   let startMs = Number.NaN;
-  /** All of a key but its counter, for the millisecond `startMs`. */
+  /** The key without its counter, for the millisecond `startMs`. */
   let start = '';
   return {
     next() {

@@ -60,7 +60,7 @@ export function findPopHandle(text = ''): PopHandle | undefined {
   return text.length <= HANDLE_LENGTH_MAX && HANDLE.test(text) ? parsePopHandle(text) : undefined;
 }
 
-/** The topic that holds a message which `group` received as one of `topic`. */
+/** The topic that really holds a message which `group` has received under the name `topic`. */
 export function realTopicOf(topic: string, group: string, retry: RetryFlag): string {
   if (retry === 0 || isRetryTopic(topic)) return topic;
   return retry === 1 ? popRetryTopicV1(group, topic) : popRetryTopic(group, topic);

@@ -32,7 +32,7 @@ export class RecordSeal implements ViewedBuffer {
   start = 0;
   end = 0;
 
-  /** Shows another record. */
+  /** Points this object to another record. */
   at(buffer: Buffer, view: DataView, start: number, end: number): this {
     // To store a reference to a young object costs more than to compare it.
     if (buffer !== this.buffer) this.buffer = buffer;
@@ -42,7 +42,7 @@ export class RecordSeal implements ViewedBuffer {
     return this;
   }
 
-  /** Fills the record's last bytes. `crc` is that of its bytes before `from`. */
+  /** Fills the record's last bytes. `crc` is the CRC of the record's bytes before `from`. */
   write(logOffset: number, headerSum: number, crc = 0, from: number = this.start): void {
     const { end, view } = this;
     writePlace(view, end - BACK.place, logOffset);
@@ -69,7 +69,7 @@ export class RecordSeal implements ViewedBuffer {
       return stated === crc32(buffer, start, end - BACK.name) ? 'whole' : 'broken';
     }
     if (stated < 0) return 'none';
-    // The place itself has changed if the checksum fits with the right one.
+    // If the checksum fits with the right log offset, the stored log offset is damaged.
     const before = extendCrc(0, view, start, end - BACK.place);
     const place = sealStartOf(logOffset);
     const placed = extendCrc(before, viewOf(place), 0, place.length);
@@ -89,7 +89,7 @@ export class RecordSeal implements ViewedBuffer {
     );
   }
 
-  /** Without it, a user's text only happens to look like the place. */
+  /** Without a part of the CRC's name, the bytes are a user's text that only looks like a log offset. */
   #hasPartOfName(): boolean {
     const at = this.end - BACK.name;
     return this.view.getInt32(at) === NAME_FIRST || this.view.getInt32(at + 4) === NAME_LAST;
@@ -120,7 +120,7 @@ export function endsWithSeal(buffer: Buffer, start: number, end: number): boolea
   if (at < start || readInt(buffer, end - BACK.name) !== NAME_FIRST) return false;
   if (readInt(buffer, end - BACK.name + 4) !== NAME_LAST) return false;
   if (at > start && buffer[at - 1] !== PROPERTY_SEPARATOR) return false;
-  // RocketMQ's property may follow a short one of the message.
+  // RocketMQ's CRC property may follow a short property of the message, which is not a seal.
   for (let next = at; next < end - BACK.name; next++) {
     if (buffer[next] === NAME_SEPARATOR) return false;
   }

@@ -85,7 +85,7 @@ export interface StoredMessage {
   /** As stored, possibly compressed. After decoding, a view of the record. */
   readonly body: Buffer;
   readonly topic: string;
-  /** `parseProperties` reads it. After decoding, a view of the record without its seal. */
+  /** `parseProperties` reads these bytes. After decoding, a view of the record without its seal. */
   readonly properties: Buffer;
 }
 
@@ -137,7 +137,7 @@ export class RecordView implements DecodedRecord {
   #bodyEnd = 0;
   #topicStart = 0;
 
-  /** Shows the record at `start`. Throws `MalformedFrame` if there is none. */
+  /** Points this view to the record at `start`. Throws `MalformedFrame` if there is none. */
   read(bytes: Buffer, start = 0): this {
     const room = bytes.length - start;
     if (room < RECORD_BYTES_MIN) refuse('a record is cut');
@@ -272,7 +272,7 @@ export function* decodeRecords(buffer: Buffer): Generator<DecodedRecord> {
   }
 }
 
-/** False at the end of consecutive records, and at an incomplete one. */
+/** False at the end of consecutive records, and at an incomplete record. */
 export function hasRoomForRecord(buffer: Buffer, position: number): boolean {
   const room = buffer.length - position;
   return room >= RECORD_BYTES_MIN && readInt(buffer, position) <= room;

@@ -26,11 +26,11 @@ export const PULL_FLAG = {
   commitOffset: 1,
   /** The pull may wait for messages. */
   suspend: 2,
-  /** The subscription is in the header; otherwise that of the heartbeat applies. */
+  /** The subscription is in the header; otherwise the heartbeat's subscription applies. */
   subscription: 4,
   classFilter: 8,
   litePull: 16,
-  /** Only Gantry: it may get the messages of `LARGE_PULL_FACTOR` pulls, if they are in memory. */
+  /** Only in Gantry: the pull may get the messages of `LARGE_PULL_FACTOR` pulls, if they are in memory. */
   large: 0x1_0000,
 } as const;
 

@@ -14,7 +14,7 @@ export function parseTagExpression(expression: string): string[] | undefined {
   return tags.length === 0 ? undefined : tags;
 }
 
-/** What stands between the separators, also where that is empty. */
+/** Returns the texts between the separators, including empty texts. */
 export function splitTagExpression(expression: string): string[] {
   return expression.split('||').map((part) => part.trim());
 }

@@ -46,7 +46,7 @@ export const systemTopics: readonly string[] = [
   OFFSET_MOVED_TOPIC,
   CHECKPOINT_TOPIC,
 ];
-/** A store of RocketMQ 5.5.1 has these, also if it does not use RocksDB. */
+/** A store of RocketMQ 5.5.1 has these topics, even if it does not use RocksDB. */
 const rocksDbTopics = ['RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC', 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC'];
 const systemTopicSet: ReadonlySet<string> = new Set([...systemTopics, ...rocksDbTopics]);
 
@@ -98,12 +98,12 @@ export function popRetryTopicV1(group: string, topic: string): string {
   return `${RETRY_PREFIX}${group}_${topic}`;
 }
 
-/** The group that a retry topic belongs to, unless `retryOwnersAmong` finds others. */
+/** The group that a retry topic belongs to, unless `retryOwnersAmong` finds other groups. */
 export function namedGroupOf(retries: string): string {
   return retries.slice(RETRY_PREFIX.length).split('+', 1)[0] ?? '';
 }
 
-/** Of the groups with offsets in a retry topic, those that fit its name own it. Others are tools. */
+/** The readers of a retry topic that own it, because they fit its name. Other readers are tools. */
 export function retryOwnersAmong(retries: string, readers: Iterable<string>): string[] {
   const named = namedGroupOf(retries);
   return [...readers].filter(
@@ -111,7 +111,7 @@ export function retryOwnersAmong(retries: string, readers: Iterable<string>): st
   );
 }
 
-/** The groups whose messages are in a retry topic; never none. `readers` have offsets in it. */
+/** The groups whose messages are in a retry topic; never empty. `readers` have offsets in the topic. */
 export function groupsOfRetries(retries: string, readers: Iterable<string>): string[] {
   const owners = retryOwnersAmong(retries, readers);
   return owners.length > 0 ? owners : [namedGroupOf(retries)];

@@ -39,7 +39,7 @@ class Item {
   start = 0;
   nameEnd = 0;
   end = 0;
-  /** `keyOf` its name. */
+  /** The result of `keyOf` for the name. */
   key = 0;
   name: string | undefined = undefined;
   value: string | undefined = undefined;
@@ -104,7 +104,7 @@ export class PropertyList implements PropertyLookup {
     return item.value;
   }
 
-  /** A new map. It shares the strings that the last message had too, so they are hashed once. */
+  /** Returns a new map. It reuses equal strings of the last message, so they are hashed only once. */
   toMap(): Map<string, string> {
     const names = (this.#names ??= new TextCache());
     const properties = new Map<string, string>();
@@ -128,7 +128,7 @@ export class PropertyList implements PropertyLookup {
     return this;
   }
 
-  /** Moves the other items together, in place. */
+  /** Closes the gap by moving the other items, in place. */
   delete(name: string): void {
     const found = this.#indexOf(name);
     if (found < 0) return;
@@ -176,7 +176,7 @@ export class PropertyList implements PropertyLookup {
 
   #parse(buffer: Buffer, start: number, sourceEnd: number): void {
     const end = sourceEnd - start;
-    // What was needed for more properties than a record can hold is not kept.
+    // Memory that is larger than the properties of any record is not kept.
     if (this.#memory.length > PROPERTIES_BYTES_MAX + EXTRA_BYTES) {
       this.#memory = NOTHING;
       this.#items.length = 0;
@@ -209,7 +209,7 @@ export class PropertyList implements PropertyLookup {
     return item;
   }
 
-  /** Of several properties with this name, the last one; -1 if there is none. */
+  /** The index of the last property with this name; -1 if there is none. */
   #indexOf(name: string): number {
     const key = keyOf(name.length, name.charCodeAt(name.length - 1));
     return (this.#keyBits & bitOf(key)) === 0 ? -1 : this.#search(name, key);
@@ -272,7 +272,7 @@ export class PropertyList implements PropertyLookup {
   }
 }
 
-/** The first position in `own[from, end)` whose byte is not that of `other`, `shift` later; or `end`. */
+/** The first position in `own[from, end)` that differs from `other` at position + `shift`, or `end`. */
 // oxlint-disable-next-line eslint/max-params -- two spans; an object would be allocated
 function findDifference(
   own: DataView,
@@ -294,7 +294,7 @@ function findDifference(
   return at;
 }
 
-/** Equal names have the same key, and others seldom. Many names begin alike, but few end alike. */
+/** Different names seldom have the same key: many names begin alike, but few end alike. */
 function keyOf(length: number, lastByte: number): number {
   return (length << 8) | lastByte;
 }

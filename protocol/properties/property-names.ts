@@ -62,24 +62,24 @@ export const PROPERTY = {
   TIMER_ROLL_MS: 'GANTRY_TIMER_ROLL_MS',
   TIMER_OUT_MS: 'TIMER_OUT_MS',
   TIMER_DELETE_UNIQUE_KEY: 'TIMER_DEL_UNIQKEY',
-  /** Not in RocketMQ: marks the one of the two messages of a recall that is not counted. */
+  /** Not in RocketMQ: a recall has two messages, and the message with this mark is not counted. */
   RECALL_REPEATED: 'GANTRY_RECALL_REPEATED',
   TIMER_DELAY_LEVEL: 'TIMER_DELAY_LEVEL',
   DEAD_LETTER_ORIGIN_TOPIC: 'DLQ_ORIGIN_TOPIC',
   DEAD_LETTER_ORIGIN_MESSAGE_ID: 'DLQ_ORIGIN_MESSAGE_ID',
-  /** Not RocketMQ's: a client, not a broker, has put the message into a retry or dead-letter topic. */
+  /** Not in RocketMQ: a client, not a broker, has put the message into a retry or dead-letter topic. */
   ORIGIN_UNCHECKED: 'GANTRY_ORIGIN_UNCHECKED',
-  /** Not RocketMQ's: the user that has sent a half message, and its tenant. A commit removes both. */
+  /** Not in RocketMQ: the user that has sent a half message, and its tenant. A commit removes both. */
   OWNER: 'GANTRY_OWNER',
   OWNER_TENANT: 'GANTRY_OWNER_TENANT',
-  /** Not RocketMQ's: the tenant that has sent a message to a topic that is not its own. */
+  /** Not in RocketMQ: the tenant that has sent a message to a topic that is not its own. */
   SENDER_TENANT: 'GANTRY_SENDER_TENANT',
-  /** Not RocketMQ's: a former primary site has resent the message. It begins with the first store time. */
+  /** Not in RocketMQ: resent by a former primary site. The value begins with the first store time. */
   RESENT: 'GANTRY_RESENT',
   CRC32: '__CRC32#',
-  /** Not RocketMQ's: with the value `true`, a message that is sent again is stored once. */
+  /** Not in RocketMQ: with the value `true`, a message that is sent again is stored once. */
   IDEMPOTENT: '__IDEMPOTENT',
-  /** Not RocketMQ's: with the value `true`, a message of a compacted topic deletes its key. */
+  /** Not in RocketMQ: with the value `true`, a message of a compacted topic deletes its key. */
   TOMBSTONE: '__TOMBSTONE',
   /** Prefix of properties that the client sets on received messages; never stored. */
   TRANSIENT_PREFIX: '__RMQ.TRANSIENT.',
@@ -92,12 +92,12 @@ export const TIME_PROPERTIES: readonly string[] = [
   PROPERTY.TIMER_DELAY_MS,
 ];
 
-/** The same, and the delay level. */
+/** `TIME_PROPERTIES` and the delay level. */
 export const DELAY_PROPERTIES: readonly string[] = [PROPERTY.DELAY, ...TIME_PROPERTIES];
 
 /**
- * They say where a retry or a dead letter came from. In any other topic they are a producer's text, so
- * a broker drops them when it copies a message from there for a group.
+ * These properties say where a retry or a dead letter came from. In any other topic a producer has set
+ * them, so a broker drops them when it copies a message from such a topic for a group.
  */
 export const ORIGIN_PROPERTIES: readonly string[] = [
   PROPERTY.RETRY_TOPIC,

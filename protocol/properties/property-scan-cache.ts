@@ -68,7 +68,7 @@ export class EscapedScanCache {
 
   /**
    * Called after new properties in [start, end) were copied to `at` and parsed, with the result
-   * `facts`. Remembers them if that pays off.
+   * `facts`. Remembers the properties if that saves time.
    */
   // oxlint-disable-next-line eslint/max-params -- as above
   remember(
@@ -182,7 +182,7 @@ export class PlainScanCache {
     return true;
   }
 
-  /** Called after [start, end) was parsed, with the result `facts`. Remembers it if that pays off. */
+  /** Called after [start, end) was parsed, with the result `facts`. Remembers them if that saves time. */
   // oxlint-disable-next-line eslint/max-params -- as above
   remember(
     facts: ScannedProperties,

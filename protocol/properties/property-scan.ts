@@ -45,7 +45,7 @@ export class PropertyScan extends ScannedProperties {
   readonly #views = new ViewCache();
   readonly #scannedViews = new ViewCache();
   readonly #cache = new EscapedScanCache();
-  /** By length, because messages and the broker's copies of them come in turn. */
+  /** Chosen by length, because messages alternate with the broker's copies of them. */
   readonly #plainCaches = Array<PlainScanCache | undefined>(PLAIN_CACHES).fill(undefined);
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
@@ -185,7 +185,7 @@ export class PropertyScan extends ScannedProperties {
     }
   }
 
-  /** `traceparent` wins, wherever it stands. */
+  /** `traceparent` has priority, wherever it is among the properties. */
   #isContext(buffer: Buffer, start: number, length: number): boolean {
     if (length === PARENT.length) return hasBytesAt(PARENT, buffer, start);
     if (length !== CONTEXT.length || !hasBytesAt(CONTEXT, buffer, start)) return false;

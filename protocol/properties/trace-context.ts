@@ -5,10 +5,10 @@
 import type { PropertyLookup } from './property-list.ts';
 import { PROPERTY } from './property-names.ts';
 
-/** For RocketMQ, it is a property of the user. */
+/** RocketMQ treats this property as a user's property. */
 export const TRACE_PARENT = 'traceparent';
 
-/** Both are in hexadecimal. */
+/** Both ids are in hexadecimal. */
 export interface TraceContext {
   readonly traceId: string;
   readonly spanId: string;
@@ -18,7 +18,7 @@ export const CONTEXT_LENGTH = 55;
 /** A later version may add fields. */
 const FORM =
   /^(?!ff|00.{54})[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-[\da-f]{2}(?:-|$)/;
-/** The last seven bytes of a trace id are random. These are the first digits of them. */
+/** The last seven bytes of a trace id are random. This is the span of their first digits. */
 const RANDOM = { start: 21, digits: 7 };
 
 const DIGITS = new Uint8Array(256);
@@ -31,8 +31,8 @@ export function parseContext(text: string): TraceContext | undefined {
 }
 
 /**
- * Whether the sender has sampled the trace, and it is among the `ratio` of all traces. All servers
- * agree, also with OpenTelemetry's consistent probability samplers. It allocates nothing.
+ * Whether the sender has sampled the trace, and the trace is in the sampled `ratio`. All servers and
+ * OpenTelemetry's consistent probability samplers give the same answer. Allocates nothing.
  */
 export function isSampled(bytes: Buffer, start: number, end: number, ratio: number): boolean {
   if (end - start < CONTEXT_LENGTH) return false;

@@ -79,7 +79,7 @@ function compareQueues(left: MessageQueue, right: MessageQueue): number {
   return left.queueId - right.queueId;
 }
 
-/** The queue that RocketMQ chooses for a message group or a lite topic, among `queues` sorted ones. */
+/** The index that RocketMQ chooses for a message group or a lite topic among `queues` sorted queues. */
 export function queueIndexOf(key: string, queues: number): number {
   return jumpHash(javaHash(key), queues);
 }

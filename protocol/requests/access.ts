@@ -144,7 +144,7 @@ export const accessRequests = {
     request: header({
       askedBy: text,
       clusterName: text,
-      /** Absent if the asker is of a version without encryption at rest. */
+      /** Absent if the caller's version has no encryption at rest. */
       knowsKeys: optional(flag),
       nonce: text,
       position: long,

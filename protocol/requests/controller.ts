@@ -86,10 +86,10 @@ export const controllerRequests = {
     servedBy,
     request: header({
       brokerName: optional(text),
-      /** Only in Gantry: who asks. It is refused if it is not the registered process of that id. */
+      /** Only in Gantry: the caller. It is refused unless it is the registered process of this id. */
       brokerId: optional(long),
       startId: optional(text),
-      /** Only in Gantry: the answer has the highest generation of the other groups of its cluster. */
+      /** Only in Gantry: asks for the highest generation among the other groups of the cluster. */
       withGeneration: optional(flag),
     }),
     /** `replicaCount`, only in Gantry: the brokers with an id. */
@@ -108,9 +108,9 @@ export const controllerRequests = {
       peers: optional(text),
       /** Only in Gantry. */
       term: optional(long),
-      /** Whether it knows `FOR_LEADER`. */
+      /** Whether this controller knows `FOR_LEADER`. */
       passesOn: optional(flag),
-      /** Whether its elections allow for `laggingMax`. */
+      /** Whether its elections take `laggingMax` into account. */
       canFence: optional(flag),
     }),
   },
@@ -174,10 +174,10 @@ export const controllerRequests = {
       ...named,
       appliedBrokerId: optional(long),
       registerCheckCode: optional(text),
-      /** Only in Gantry: the last epoch and the end of the log that it has already. */
+      /** Only in Gantry: the last epoch and the end of the log that the broker already has. */
       logEpoch: optional(int),
       logEnd: optional(long),
-      /** The brokers that this group had, if its store remembers that. */
+      /** The number of brokers that this group had, if the broker's store remembers it. */
       groupSize: optional(int),
       siteName: optional(text),
     }),

@@ -22,7 +22,7 @@ export const liteRequests = {
       pollTime: long,
       bornTime: optional(long),
       attemptId: optional(text),
-      /** Only in Gantry: the client has subscribed, so it wants to know if the broker has forgotten. */
+      /** Only in Gantry: the client has subscribed, and asks if the broker has lost the subscription. */
       hasSubscribed: optional(flag),
       ...addressed,
     }),

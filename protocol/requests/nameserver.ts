@@ -50,13 +50,13 @@ export const nameServerRequests = {
       bodyCrc32: optional(int),
       /** Only in Gantry: the broker has more topics than this registration contains. */
       isPart: optional(flag),
-      /** Only in Gantry: topics that the group no longer has, with commas. */
+      /** Only in Gantry: the topics that the group no longer has, separated by commas. */
       deletedTopics: optional(text),
       /** Only in Gantry, from a standby: where the other site serves this group. */
       primaryAddr: optional(text),
       /** The other site does not answer or is far ahead, so it may have another master or more topics. */
       isPrimaryGuessed: optional(flag),
-      /** Only in Gantry, with two sites. The groups are those that the other site serves, with commas. */
+      /** Only in Gantry, with two sites. The groups that the other site serves are separated by commas. */
       siteName: optional(text),
       otherSiteAddr: optional(text),
       otherSiteGroups: optional(text),
@@ -84,7 +84,7 @@ export const nameServerRequests = {
       __ZONE_NAME: optional(text),
       __ZONE_MODE: optional(flag),
     }),
-    /** Only in Gantry: a name server of the other site may know better, also that there is a route. */
+    /** Only in Gantry: a name server of the other site may have a better route, or the only route. */
     response: header({ isGuessed: optional(flag) }),
   },
   GET_BROKER_CLUSTER_INFO: {

@@ -13,7 +13,7 @@ const haAddresses = header({
   masterAddress: optional(text),
   /** Only in Gantry. The group of the broker that calls. */
   brokerName: optional(text),
-  /** Only in Gantry. When the master started; whether the slave follows it and has given it its progress. */
+  /** Only in Gantry. The master's start time; whether the slave follows and has passed on its progress. */
   startMs: optional(long),
   isHandedOver: optional(flag),
   /** Only in Gantry. The slave does not follow, because it has messages that the master has lost. */
@@ -249,36 +249,36 @@ export const operationRequests = {
     }),
     response: header({
       minOffset: optional(long),
-      /** If it has written a snapshot: its first offset in the journal, and its end in the log. */
+      /** If the master has written a snapshot: its first offset in the journal, and its end in the log. */
       snapshotOffset: optional(long),
       snapshotEnd: optional(long),
-      /** A power cut may have removed messages that it had acknowledged: the slave must keep them. */
+      /** A power cut may have removed acknowledged messages from the master: the slave must keep them. */
       mayLackTail: optional(flag),
-      /** It lacks its first files or its tables: no replica may give up its log for this one. */
+      /** The master lacks its first files or its tables, so no replica may replace its own log. */
       isFeeding: optional(flag),
       /** A configured master answers senders only when slaves have the message. */
       isSync: optional(flag),
       /** For the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),
-      /** It has compacted topics: a replica with an empty log must copy them first. */
+      /** The master has compacted topics: a replica with an empty log must copy them first. */
       hasCompacted: optional(flag),
       /** When a configured master started. */
       startMs: optional(long),
-      /** The rest is for a group with two sites. It does not write, but passes a log on. */
+      /** The remaining fields are for two sites. A standby does not write, but passes a log on. */
       isStandby: optional(flag),
-      /** From a standby: it gets the log of the primary now. */
+      /** Whether the standby is receiving the log of the primary now. */
       isCopying: optional(flag),
       generation: optional(int),
-      /** Of the last epoch in its log, unless that is the first generation. */
+      /** The generation of the last epoch in the log; absent for the first generation. */
       logGeneration: optional(int),
-      /** Confirmed records of earlier epochs that it lacks were given up. */
+      /** Confirmed records from before this epoch were given up if the master lacks them. */
       lossEpoch: optional(int),
-      /** It has given up its log from this offset on, to follow the other site. */
+      /** The broker has given up its log from this offset on, to follow the other site. */
       cutOffset: optional(long),
       /** The time of the record at `minOffset`. */
       minOffsetMs: optional(long),
-      /** What its site has last missed as the standby. */
+      /** The messages that this site has last missed as the standby. */
       missedFromMs: optional(long),
       missedUntilMs: optional(long),
       missedBytes: optional(long),
@@ -293,7 +293,7 @@ export const operationRequests = {
     onlyFrom: 'broker',
     actions: ['update'],
     request: header({ startMs: long, journalOffset: long }),
-    /** If it is another than that of the request, the master has taken nothing. */
+    /** If `startMs` differs from the request's, the master has taken nothing. */
     response: header({ startMs: long }),
   },
   /** Only in Gantry. */
@@ -344,7 +344,7 @@ export const operationRequests = {
   },
 } as const satisfies RequestTable;
 
-/** Requests to a process that holds several brokers. Here 25 and 26 are about its own settings. */
+/** Requests to a process with several brokers. Here the codes 25 and 26 mean the process's settings. */
 export const containerRequests = {
   UPDATE_BROKER_CONFIG: operationRequests.UPDATE_BROKER_CONFIG,
   GET_BROKER_CONFIG: operationRequests.GET_BROKER_CONFIG,

@@ -29,20 +29,20 @@ export interface RequestRow {
   readonly servedBy: readonly Server[];
   /** Checked for each topic and group in the header, or for the cluster if there are none. Absent: open to all. */
   readonly actions?: readonly Action[];
-  /** Only servers of this role may send it, not even an administrator. */
+  /** Only servers of this role may send the request. Even an administrator may not. */
   readonly onlyFrom?: 'broker' | 'controller';
-  /** The administrators of a tenant may send it too. Its handler keeps them within that tenant. */
+  /** A tenant's administrators may send the request too. The handler limits them to their tenant. */
   readonly isForTenants?: boolean;
-  /** Servers send it to each other all the time, so the audit log leaves it out. */
+  /** Servers send the request to each other all the time, so the audit log leaves it out. */
   readonly isRoutine?: boolean;
   /** The sender never wants an answer. */
   readonly oneway?: boolean;
   readonly request: HeaderCodec<unknown>;
   readonly response: HeaderCodec<unknown>;
-  /** The rest is for the admin client (`client/admin/server.ts`), in the rows that it sends. */
+  /** The remaining members are for the requests that the admin client sends (`client/admin/server.ts`). */
   readonly requestBody?: { encode(value: never): Buffer };
   readonly responseBody?: { decode(bytes: Buffer): unknown };
-  /** The answers that mean "there is no such thing". `SUCCESS` means that only without a body. */
+  /** The response codes that mean "not found". `SUCCESS` means "not found" only without a body. */
   readonly whenAbsent?: readonly ResponseCodeName[];
   /** For a request that takes the server longer than others. */
   readonly timeoutMs?: number;

@@ -30,25 +30,25 @@ export const brokerHeartbeat = header({
   confirmOffset: optional(long),
   heartbeatTimeoutMills: optional(long),
   electionPriority: optional(int),
-  /** The rest only in Gantry. A random name of the process, new at each start. */
+  /** The remaining fields are only in Gantry. A random name of the process, new at each start. */
   startId: optional(text),
   /** One of `logStates`. */
   logState: optional(text),
-  /** Its real state, if `logState` only warns that its master may not have waited for it. */
+  /** The real state, if `logState` only warns that the master may not have waited for this broker. */
   ownLogState: optional(text),
-  /** The copies that it needs for an acknowledgement as a master; 0 if it waits for no replica. */
+  /** The copies that the broker needs as a master to acknowledge; 0 if it waits for no replica. */
   requiredCopies: optional(int),
-  /** The newest master epoch that it has heard of. */
+  /** The newest master epoch that the broker has heard of. */
   masterEpoch: optional(int),
   isMaster: optional(flag),
   /** The epoch of the SyncStateSet, as this process has last heard it. */
   setEpoch: optional(int),
-  /** The newest such epoch that the controllers have told it, and the master epoch then. */
+  /** The newest SyncStateSet epoch heard from the controllers, and the master epoch at that time. */
   seenSetEpoch: optional(int),
   seenMasterEpoch: optional(int),
-  /** Whether it still lacks a table, so that another broker would serve sooner. */
+  /** Whether the broker still lacks a table, so that another broker would serve sooner. */
   isInstalling: optional(flag),
-  /** If the master epoch is lower, the master is elected again with at least this one. */
+  /** If the master epoch is lower, the master is elected again with at least this epoch. */
   minEpoch: optional(int),
   siteName: optional(text),
 });
@@ -63,7 +63,7 @@ export const brokerHeartbeat = header({
 export const logStates = ['complete', 'restarted', 'mayLackTail'] as const;
 export type LogState = (typeof logStates)[number];
 
-/** Controllers without a history skip at least these epochs, which a stopped broker may have begun. */
+/** Controllers without a history skip at least this many epochs: a stopped broker may have used them. */
 export const UNKNOWN_EPOCHS = 1000;
 
 /** Only in Gantry: what controllers say about a group besides its master and its SyncStateSet. */
@@ -72,7 +72,7 @@ export const groupSafety = {
   masterStartId: optional(text),
   /** The `requiredCopies` that the master has announced. */
   requiredCopies: optional(int),
-  /** So many brokers that can be elected may lack a confirmed record. */
+  /** The number of electable brokers that may lack a confirmed record. */
   laggingMax: optional(int),
   /** Whether brokers outside the SyncStateSet can be elected. The master then confirms nothing. */
   hasEligibleReplicas: optional(flag),

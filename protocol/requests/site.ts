@@ -7,7 +7,7 @@ import { nothing } from './shared-fields.ts';
 
 const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing } as const;
 const betweenSites = { ...bare, isRoutine: true, onlyFrom: 'broker', actions: ['update'] } as const;
-/** It names the present generation of the site, so a late or repeated request changes nothing. */
+/** A change names the site's present generation, so a late or repeated request changes nothing. */
 const change = {
   ...bare,
   actions: ['update'],
@@ -15,7 +15,7 @@ const change = {
   /** A change includes an election, and replicas that connect again. */
   timeoutMs: 8000,
 } as const;
-/** The lists have keys of all topics and names of users, so the right to read the cluster is too little. */
+/** The lists show message keys and user names, so the right to read the cluster is not enough. */
 const lost = { ...bare, actions: ['update'] } as const;
 const tail = { epoch: int, from: long, end: long };
 const paged = { ...lost, response: header({ next: long }) };

@@ -92,9 +92,9 @@ const BEFORE_OPAQUE = Buffer.from(',"flag":0,"language":"JAVA","opaque":');
 const BEFORE_VERSION = Buffer.from(',"serializeTypeCurrentRPC":"JSON","version":');
 
 /**
- * The end of the header if it continues with that text at `p`. This shortcut applies to most
- * requests of most clients and saves a fifth of the time. If it does not apply, the loop reads the
- * rest again.
+ * The end of the header if it continues with `BEFORE_OPAQUE` at `p`. This shortcut applies to most
+ * requests of most clients and saves a fifth of the time. If it does not apply, the loop reads the rest
+ * again.
  */
 function javaRestEnd(scan: JsonHeader, b: Buffer, p: number, end: number): number {
   const opaqueAt = matchEnd(b, p, BEFORE_OPAQUE);

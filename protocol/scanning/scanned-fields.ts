@@ -46,7 +46,7 @@ export class ScannedFields {
     return index >= 0 ? this.valueStart(index) : -1;
   }
 
-  /** End of that value; -1 if there is none. */
+  /** End of the value of the field with this one-letter key; -1 if there is none. */
   end(letter: number): number {
     const index = this.field(letter);
     return index >= 0 ? this.valueEnd(index) : -1;

@@ -29,7 +29,7 @@ export type PartCheck = (body: Buffer) => boolean | undefined;
 
 /** A password, prepared for many signatures. */
 export class SigningKey {
-  /** As a key, it makes the same signatures as the password. */
+  /** Used as a key, this block gives the same signatures as the password. */
   readonly block = Buffer.alloc(BLOCK_BYTES);
   readonly inner = Buffer.alloc(BLOCK_BYTES);
   /** Has room for the inner hash. */
@@ -60,7 +60,7 @@ export class ScannedSignature {
   #layout = 0;
   #signatureIndex = -1;
 
-  /** Copies the signature and what it covers. False: `isSignedWith` must decide. */
+  /** Copies the signature and the signed bytes. If it returns false, `isSignedWith` must decide. */
   read(scan: HeaderScan, buffer: Buffer): boolean {
     if ((scan !== this.#scan || scan.layout !== this.#layout) && !this.#sort(scan, buffer)) {
       return false;
@@ -74,7 +74,7 @@ export class ScannedSignature {
     return this.#readGiven(scan, buffer);
   }
 
-  /** After `read`. Takes the same time wherever the signatures differ. */
+  /** Call it after `read`. Takes constant time, wherever the signatures differ. */
   isSignedWith(key: SigningKey): boolean {
     if (key !== this.#key) key.inner.copy(this.#memory.buffer);
     this.#key = key;
@@ -90,8 +90,8 @@ export class ScannedSignature {
   }
 
   /**
-   * For a large frame. Each call of the result hashes `partBytes` more of the body, which may have
-   * moved, and returns undefined until it knows whether `key` has signed the frame.
+   * For a large frame. Each call of the returned function hashes `partBytes` more of the body, which
+   * may have moved. It returns undefined until it knows whether `key` has signed the frame.
    */
   checkInParts(scan: HeaderScan, buffer: Buffer, key: SigningKey, partBytes: number): PartCheck {
     const isReadable =
@@ -110,7 +110,7 @@ export class ScannedSignature {
     };
   }
 
-  /** Returns the position after them. Each overwrites what the last word before it has spilled. */
+  /** Returns the position after the values. Each value overwrites the excess bytes of the one before. */
   #copyValues(scan: HeaderScan, buffer: Buffer): number {
     const { origin, valueStarts, valueEnds, escaped } = scan;
     const { buffer: content, view: into } = this.#memory;
@@ -148,7 +148,7 @@ export class ScannedSignature {
     return end - start === SIGNATURE_BYTES;
   }
 
-  /** False without a signature, if two keys are the same, or if one is not ASCII. */
+  /** Returns false if there is no signature, if two keys are the same, or if a key is not ASCII. */
   #sort(scan: HeaderScan, buffer: Buffer): boolean {
     const order = this.#order;
     this.#scan = undefined;
@@ -182,8 +182,8 @@ export class ScannedSignature {
 }
 
 /**
- * `copyUnescaped` by words, for the escapes that separate properties; -1 if there are others. It
- * reads and writes up to three bytes too many.
+ * Like `copyUnescaped`, but word by word. Returns -1 at an escape that does not separate properties.
+ * Reads and writes up to three bytes too many.
  */
 // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
 function copyProperties(

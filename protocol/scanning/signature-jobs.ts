@@ -70,7 +70,7 @@ export class SignatureJobs {
     Atomics.notify(this.#words, ADDED);
   }
 
-  /** Passes all jobs up to this frame. Returns whether it is known to be signed with its key. */
+  /** Moves past all jobs up to this frame. Returns whether the frame's signature was verified. */
   pass(start: number, end: number): boolean {
     const words = this.#words;
     while (this.#passed !== this.#added) {
@@ -111,7 +111,7 @@ export class SignatureVerifier {
     this.#job = Atomics.load(this.#words, PASSED);
   }
 
-  /** False if there is none. It leaves out the job that the event loop reaches next. */
+  /** Returns false if there is no job. Skips the job that the event loop reaches next. */
   takeJob(): boolean {
     const passed = Atomics.load(this.#words, PASSED);
     const lead = distance(passed, this.#job);

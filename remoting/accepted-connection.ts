@@ -31,7 +31,7 @@ const TLS_ONLY_JSON = `${JSON.stringify({ code: 'BAD_REQUEST', message: `${TLS_O
 const TLS_ONLY_RESPONSE = `HTTP/1.1 400 \r\ncontent-type: application/json\r\nconnection: close\r\ncontent-length: ${TLS_ONLY_JSON.length}\r\n\r\n${TLS_ONLY_JSON}`;
 const NOTHING = Buffer.alloc(0);
 
-/** Takes a connection over. The result gets all its bytes, from the preface or first request on. */
+/** Takes a connection over. The returned callbacks get all bytes, from the preface or first request on. */
 export type HttpAcceptor = (
   connection: Connection,
   remote: Address,
@@ -40,15 +40,15 @@ export type HttpAcceptor = (
 
 export interface AcceptedParts {
   readonly clock: Clock;
-  /** Without it, TLS is refused. */
+  /** If absent, TLS is refused. */
   readonly tls: ServerTls | undefined;
   readonly tlsLimits: TlsLimits;
   readonly isProxySender: (peer: Address) => boolean;
-  /** Without it, HTTP/2 is refused. */
+  /** If absent, HTTP/2 is refused. */
   readonly http2: HttpAcceptor | undefined;
-  /** Without it, HTTP/1 is refused. */
+  /** If absent, HTTP/1 is refused. */
   readonly http1: HttpAcceptor | undefined;
-  /** A handshake begins. */
+  /** Called when a TLS handshake begins. */
   readonly onTls: (channel: ServerConnection) => void;
   /** The connection of this channel now belongs to the HTTP server. */
   readonly release: (channel: ServerConnection) => void;
@@ -189,7 +189,7 @@ export class AcceptedConnection implements ConnectionEvents {
     events.onData(bytes);
   }
 
-  /** Answers the first request with the reason, if all of it has arrived. */
+  /** Answers the first request with the reason, if the whole request has arrived. */
   #refusePlain(bytes: Buffer): void {
     new FrameCutter().push(bytes, (buffer, start, end) => {
       const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));

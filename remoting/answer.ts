@@ -30,10 +30,7 @@ export function answer(
   connection.send(toCommand(outcome, command.opaque, ANSWER_FLAG, command.serialization));
 }
 
-/**
- * The answer for a refusal, or for a disk or network that failed. Undefined for any other error: it
- * is a bug.
- */
+/** The answer for a refusal, or for a failed disk or network. Undefined for other errors: they are bugs. */
 export function refusalOf(error: unknown): Outgoing | undefined {
   if (error instanceof Failure) {
     return { code: error.code, remark: error.message, fields: error.fields };
@@ -42,7 +39,7 @@ export function refusalOf(error: unknown): Outgoing | undefined {
   return { code: responseCodes.SYSTEM_ERROR, remark: error.message };
 }
 
-/** The answer for any error of a request. Logs a failed disk or network, and contains a bug. */
+/** The answer for any error of a request. A failed disk or network is logged, and a bug is contained. */
 export function refusalFor(
   { internalErrors, log }: Pick<Runtime, 'internalErrors' | 'log'>,
   request: string,

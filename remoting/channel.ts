@@ -33,7 +33,7 @@ import type { PausedInput, Turn } from './turn.ts';
 /** A frame at least this large is lent to the connection instead of copied into the output. */
 const LENT_FRAME_BYTES = 65_536;
 const DISCONNECT_FACTOR = 4;
-/** In a long turn, a connection gets this many frames handled, or fewer if they are costly. */
+/** In a long turn, this many frames of a connection are handled, or fewer if they are costly. */
 const FRAMES_A_SHARE = 16;
 
 export interface ChannelLimits {
@@ -63,12 +63,12 @@ export abstract class Channel extends Outbox implements PausedInput {
     onDrain: () => this.#onDrain(),
     onClose: (error) => this.#onClose(error),
   };
-  /** The address of the peer, or the one that a PROXY header gives for it. */
+  /** The address of the peer, or the client address in its PROXY header. */
   remote: Address;
   /** Sweeps since something was read or written: counting them needs no clock on the hot path. */
   quietSweeps = 0;
   isSingle = false;
-  /** Pays for its input. Without one, it never waits for the sake of tenants. */
+  /** The account that pays for the input. A channel without an account never waits for tenants. */
   account: TimeAccount | undefined;
 
   readonly #limits: ChannelLimits;
@@ -88,7 +88,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   #isShareUsed = false;
   #shareFrames = 0;
   #shareStartMs = 0;
-  /** It has waited in the line of its turn, so its next request is not put off for being costly. */
+  /** The channel has waited in line, so its next request is not put off even if it is costly. */
   #hasWaited = false;
   /** Requests that `goOn` has put off. No input is handled before them. */
   #resumed: (() => void)[] | undefined;
@@ -156,7 +156,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     return Math.max(ms < COSTLY_MS ? 0 : ms, this.#cost.expectedMs);
   }
 
-  /** For a frame that may be costly. After a costly one, the rest of the share may have to wait. */
+  /** Records a frame that may be costly. After a costly frame, the rest of the share may have to wait. */
   noteTime(kind: number, ms: number): void {
     this.turn.kindCosts.note(kind, ms);
     this.#lastKind = kind;
@@ -246,7 +246,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     if (isResponse(answer)) this.#calls.settle(answer);
   }
 
-  /** Runs once when the connection has ended; at once when it has already. */
+  /** Calls `run` once when the connection has ended, or at once if it has ended already. */
   onClose(run: () => void): void {
     if (this.#closed) run();
     else this.#closeListeners.push(run);
@@ -293,8 +293,8 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   /**
-   * Runs the rest of a request that has waited for something. Thousands may end their wait at the
-   * same moment, so they take turns like new ones, and in their order.
+   * Runs the rest of a request that has waited for something. Thousands of requests may end their wait
+   * at the same moment, so they take turns like new requests, and keep their order.
    */
   goOn<T>(mayBeCostly: boolean, rest: () => T | Promise<T>): T | Promise<T> {
     this.turn.schedule();
@@ -317,7 +317,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#paused = false;
     this.#hasWaited = true;
     this.#cut(undefined);
-    // The frames that were held back may have paused it again. TLS reads on after each `resume`.
+    // The held-back frames may have paused the channel again. TLS reads on after each `resume`.
     if (!(this.#paused as boolean) && !this.waitsForMemory) this.connection.resume();
     this.#mayReadOn();
   }
@@ -398,7 +398,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.destroy();
   }
 
-  /** Returns whether none is left. */
+  /** Returns whether all resumed requests have run. */
   #runResumed(resumed: (() => void)[]): boolean {
     do {
       resumed.shift()?.();
@@ -433,8 +433,8 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   /**
-   * A few clients that never pause must not hold up the others, or the server's heartbeats. A costly
-   * one waits before its next request is read, so that this needs no memory meanwhile.
+   * A few clients that never pause must not delay other clients or the server's heartbeats. A costly
+   * client waits before its next request is read, so that the request needs no memory meanwhile.
    */
   #takeNextShare(): boolean {
     const nowMs = this.#endShare();

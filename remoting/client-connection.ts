@@ -19,7 +19,7 @@ const QUEUED_MAX = 100_000;
 
 /** The interface through which a connection calls its client. */
 export interface ClientConnectionOwner {
-  /** If present, it gets all frames. Their bytes are valid during the call. */
+  /** If present, this function gets all frames. Their bytes are valid during the call. */
   readonly onFrame?: ((buffer: Buffer, start: number, end: number) => void) | undefined;
   /** A request or a notice of the server. */
   onRequest(command: Command, connection: ClientConnection): void;
@@ -33,7 +33,7 @@ interface Queued {
 }
 
 export class ClientConnection extends BudgetedChannel {
-  /** With these it signs its requests. */
+  /** The credentials with which the client signs its requests. */
   readonly credentials: Credentials | undefined;
   readonly #owner: ClientConnectionOwner;
   readonly #queue: Queued[] = [];
@@ -49,7 +49,7 @@ export class ClientConnection extends BudgetedChannel {
     this.#owner = owner;
   }
 
-  /** Resolves when the commands that are in the queue now have left it; undefined if there are none. */
+  /** Resolves when the commands that are queued now have left the queue; undefined if it is empty. */
   get queueEnd(): Promise<void> | undefined {
     return this.#queue.at(-1)?.left.promise;
   }

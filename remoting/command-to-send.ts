@@ -11,7 +11,7 @@ import {
 
 export interface Outgoing {
   readonly code: number;
-  /** Only for a client's call: it is written at once, not with others at the end of the turn. */
+  /** Only for a client's call: the command is written at once, not at the end of the turn. */
   readonly isUrgent?: boolean | undefined;
   readonly fields?: WireFields | undefined;
   readonly remark?: string | undefined;

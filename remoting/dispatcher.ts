@@ -36,7 +36,7 @@ export interface DispatchHooks {
 }
 
 export interface Dispatcher {
-  /** Whether a handler is there for `code`. */
+  /** Whether `code` has a handler. */
   knows(code: number): boolean;
   /**
    * Sends the answer, now or later. If `refusal` is given, it is the answer. `command` must not be
@@ -117,7 +117,7 @@ class TableDispatcher implements Dispatcher {
     });
   }
 
-  /** Resolves with the outcome, refusals included. Only a `FatalError` passes. */
+  /** Resolves with the outcome, also for a refusal. Rejects only with a `FatalError`. */
   #call(
     entry: Entry,
     command: Command,

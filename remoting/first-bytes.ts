@@ -21,7 +21,7 @@ const starts: readonly (readonly [Opening, Buffer])[] = [
   ),
 ];
 
-/** Undefined if more bytes are needed, at most as many as the longest signature has. */
+/** Undefined if more bytes are needed. The length of the longest signature is always enough. */
 export function detectProtocol(bytes: Buffer): Opening | undefined {
   const [first] = bytes;
   if (first === undefined) return undefined;
@@ -33,7 +33,7 @@ export function detectProtocol(bytes: Buffer): Opening | undefined {
   return possible.length > 0 ? undefined : 'something else';
 }
 
-/** Compares as many bytes as both have. */
+/** Compares up to the length of the shorter buffer. */
 function hasSamePrefix(bytes: Buffer, start: Buffer): boolean {
   const length = Math.min(bytes.length, start.length);
   return bytes.compare(start, 0, length, 0, length) === 0;

@@ -53,7 +53,7 @@ export class FrameCutter {
     return (this.unfinishedBytes || Number.POSITIVE_INFINITY) - this.#sideBytes;
   }
 
-  /** The beginning of the first frame that `bytes` complete, or may; undefined if there is none. */
+  /** The start of the first frame that `bytes` complete or may complete; undefined if there is none. */
   completedBy(bytes: Buffer): Buffer | undefined {
     const all = this.#sideBytes + bytes.length;
     if (this.#heldBack || all < PREFIX_BYTES) return undefined;
@@ -66,7 +66,7 @@ export class FrameCutter {
     this.#heldBack = true;
   }
 
-  /** Allocates the whole of that frame. */
+  /** Allocates memory for the whole unfinished frame. */
   makeRoom(): void {
     if (this.unfinishedBytes > this.#side.length) this.#grow(this.unfinishedBytes);
   }
@@ -109,12 +109,12 @@ export class FrameCutter {
     if (!this.#heldBack) return;
     this.#heldBack = false;
     const waiting = this.#side.subarray(0, this.#sideBytes);
-    // What is held back again moves to the start of the same buffer.
+    // Bytes that are held back again move to the start of the same buffer.
     this.#sideBytes = 0;
     this.push(waiting, onFrame);
   }
 
-  /** During `onFrame`: its frame in memory that stays valid. A large one is not copied again. */
+  /** Call it in `onFrame`. Returns the frame in lasting memory, without another copy if it is large. */
   detach(buffer: Buffer, start: number, end: number): Buffer {
     const frame = buffer.subarray(start, end);
     const fillsSide = buffer === this.#side && 2 * end > buffer.length;
@@ -129,8 +129,8 @@ export class FrameCutter {
   }
 
   /**
-   * Completes the frame that was cut off. Returns how many of `bytes` it took; -1 when it took all
-   * and needs more.
+   * Completes the frame that was cut off. Returns the number of bytes that it took from `bytes`, or -1
+   * if it took all and needs more.
    */
   #complete(bytes: Buffer, onFrame: OnFrame): number {
     let taken = 0;

@@ -16,15 +16,15 @@ const WINDOW_MS_MIN = 20;
 const TURNS_JOINED_MIN = 2;
 /** If each client has more requests than this in a turn, the turn's own cost hardly counts. */
 const TURN_REQUESTS_MAX = 8;
-/** Gathering stops if the rate falls below this share of the rate without it. */
+/** Gathering stops if the request rate falls below this share of the rate without pauses. */
 const RATE_SHARE_MIN = 0.85;
-/** The same for one client, whose rate varies more. */
+/** The same limit for a single client, whose rate varies more. */
 const CLIENT_SHARE_MIN = 0.7;
-/** Requests of a busy client in a window. A slower one loses less than a third by the pauses. */
+/** A busy client has this many requests in a window. Pauses cost a slower client less than a third. */
 const BUSY_REQUESTS = 20;
 /** After this many windows the rate without pauses is measured again. */
 const WINDOWS_MAX = 50;
-/** The number of windows between two attempts doubles up to this while they fail. */
+/** While attempts fail, the number of windows between them doubles, up to this limit. */
 const BACKOFF_WINDOWS_MAX = 256;
 
 /** A client's requests in one span: a window without pauses, or all windows of an attempt. */
@@ -34,11 +34,11 @@ export class ClientRequests {
   /** The turn of its last request. */
   turn = -1;
   /**
-   * Its pulls that waited for messages. As many requests do not count, because a consumer that keeps
-   * up gets the same messages with fewer pulls.
+   * The client's pulls that waited for messages. The same number of requests is not counted, because a
+   * consumer that keeps up gets the same messages with fewer pulls.
    */
   ahead = 0;
-  /** Requests a millisecond without pauses; only for busy clients. */
+  /** Requests per millisecond without pauses; only for busy clients. */
   plainRate = 0;
 }
 
@@ -52,7 +52,7 @@ export class Gathering {
   #turns = 0;
   /** The clients of each turn of this window, added up. */
   #visits = 0;
-  /** Requests a millisecond without pauses. */
+  /** Requests per millisecond without pauses. */
   #plainRate = 0;
   /** Windows that are left with pauses; 0 if gathering is off. */
   #gatheringWindows = 0;

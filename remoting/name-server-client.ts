@@ -33,7 +33,7 @@ export class NameServerClient {
     return this.#addresses;
   }
 
-  /** Asks one name server. If none can be reached, rejects with the error of the last one. */
+  /** Asks one name server. If none can be reached, rejects with the error of the last attempt. */
   async request<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>> {
     return (await this.#ask(row, request)).reply;
   }
@@ -56,7 +56,7 @@ export class NameServerClient {
     }
   }
 
-  /** Several calls may leave at once, and must not move on to the same server again. */
+  /** Several calls may leave a failed server at once. Only the first call moves on to the next server. */
   #leave(index: number): void {
     if (this.#current === index) this.#current = (index + 1) % Math.max(1, this.#addresses.length);
   }
@@ -67,7 +67,7 @@ export class NameServerClient {
     return Promise.all(calls);
   }
 
-  /** Undefined if no broker has the topic. After a guessed answer, it goes on to the next name server. */
+  /** Undefined if no broker has the topic. After a guessed answer, asks the next name server. */
   async findRouteData(topic: string, signal?: AbortSignal): Promise<TopicRouteData | undefined> {
     for (let tries = 1; ; tries++) {
       const { index, reply } = await this.#ask(nameServerRequests.GET_ROUTEINFO_BY_TOPIC, {

@@ -20,7 +20,7 @@ const FREE_OUTPUTS_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 
 export abstract class Outbox implements Flushable {
-  /** Where answers are encoded; replaced by `reserve`, so read it after. */
+  /** The buffer for encoded answers. `reserve` may replace it, so read it after `reserve`. */
   output: Buffer = NOTHING;
   /** The end of what has been encoded: the caller of `reserve` moves it. */
   outputEnd = 0;
@@ -35,9 +35,9 @@ export abstract class Outbox implements Flushable {
   #unsentBytes = 0;
   /** The output buffer of an earlier write that is still being sent. */
   #aside: Buffer | undefined;
-  /** Used as `output` when that buffer has to be put aside. */
+  /** Becomes `output` when the present `output` has to be put aside. */
   #reusable: Buffer = NOTHING;
-  /** Owners of lent buffers: those of this turn, and those whose bytes are on their way. */
+  /** The callbacks for lent buffers: the buffers of this turn, and those that are being sent. */
   #lenders: (() => void)[] = [];
   #lendersUnsent: (() => void)[] = [];
 

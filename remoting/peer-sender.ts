@@ -18,7 +18,7 @@ interface Contact {
   lastMs: number;
   /** Where requests were sent to. */
   address?: string;
-  /** Where its last message came from. */
+  /** The host from which the peer's last message came. */
   host?: string;
 }
 

@@ -43,7 +43,7 @@ export interface RemotingClientOptions {
   readonly onRequest?: (command: Command, connection: ClientConnection) => void;
   /** Gets every frame undecoded, for a caller that writes its requests itself. No call is answered. */
   readonly onFrame?: ClientConnectionOwner['onFrame'];
-  /** A connection was made, first or again. */
+  /** Called for each new connection, also after a reconnect. */
   readonly onConnected?: (address: string) => void;
   /** Shared with other clients. */
   readonly sharedLimits?: SharedLimits;
@@ -68,9 +68,9 @@ export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'>
   /** Fields beside the header. */
   readonly fields?: Readonly<Record<string, string>> | undefined;
   readonly remark?: string | undefined;
-  /** Codes that are outcomes besides success; any other rejects with a `RemoteRefusal`. */
+  /** Codes that are accepted besides success. Any other code rejects with a `RemoteRefusal`. */
   readonly outcomes?: readonly number[];
-  /** Completes "Cannot …" when it is refused. */
+  /** Completes "Cannot …" if the request is refused. */
   readonly what?: string;
   /** Asks in the binary header form. */
   readonly binary?: boolean;
@@ -135,7 +135,7 @@ export class RemotingClient implements AsyncDisposable {
     this.#newestHeartbeats.set(connection, answer);
     const command = await answer;
     if (command.code !== responseCodes.GO_AWAY) return command;
-    // A repetition would undo the later request. The next heartbeat is the next chance to move.
+    // A repetition would undo the later heartbeat. The next heartbeat is the next chance to reconnect.
     if (this.#newestHeartbeats.get(connection) !== answer) {
       return { ...command, code: responseCodes.SUCCESS, remark: undefined };
     }
@@ -192,7 +192,7 @@ export class RemotingClient implements AsyncDisposable {
     };
   }
 
-  /** Sends a request after whose answer the connection has another protocol. Later calls dial again. */
+  /** Sends a request whose answer switches the connection to another protocol. Later calls dial again. */
   async upgrade(
     address: Address,
     request: Outgoing,
@@ -239,7 +239,7 @@ export class RemotingClient implements AsyncDisposable {
     return [...this.#connections.values(), ...this.#former.keys()];
   }
 
-  /** New calls wait for the answer to a last heartbeat, so that none overtakes an earlier one. */
+  /** New calls wait for the answer to a last heartbeat, so that they cannot overtake earlier calls. */
   #replace(key: string, connection: ClientConnection, heartbeat: Outgoing): void {
     if (this.#connections.get(key) !== connection || connection.closed) return;
     this.#connections.delete(key);
@@ -260,7 +260,7 @@ export class RemotingClient implements AsyncDisposable {
     return this.#withTimeout(dialling, key, timeoutMs);
   }
 
-  /** Calls share an attempt to connect, and each waits for it as long as its own timeout says. */
+  /** Calls share one attempt to connect. Each call waits for it up to its own timeout. */
   async #withTimeout(
     dialling: Promise<ClientConnection>,
     key: string,

@@ -16,7 +16,7 @@ import { type ClientTls, dialTls } from './tls-client.ts';
 import { clientTlsOf, type TlsSettings } from './tls-settings.ts';
 
 interface SecuredNetwork extends Network {
-  /** The network below it. */
+  /** The underlying network, without TLS. */
   readonly plain: Network;
   readonly credentials: Credentials | undefined;
 }
@@ -54,8 +54,8 @@ export function secured(
 }
 
 /**
- * For a broker's calls of its controllers and its master, which are set up like itself. Unless the
- * broker both enforces TLS and verifies servers, it calls those that have no TLS without it.
+ * For a broker's calls to its controllers and its master, which are set up like the broker. Unless the
+ * broker both enforces TLS and verifies servers, it falls back to plain connections.
  */
 export function withinGroup(runtime: Runtime, settings: TlsSettings): Runtime {
   const isEnforced = settings['tls.server.mode'] === 'enforcing';

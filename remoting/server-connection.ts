@@ -41,7 +41,7 @@ export interface ServerConnectionParts extends BudgetedParts {
 
 export interface ListenerOptions {
   readonly address: ListenAddress;
-  /** The only codes it serves; others are answered "not supported". All when absent. */
+  /** The only codes that the listener serves; others get "not supported". If absent, it serves all. */
   readonly codes?: ReadonlySet<number>;
 }
 
@@ -51,15 +51,15 @@ export class ServerConnection extends BudgetedChannel {
   /** Requests of this client that are still open after the turn in which they arrived. */
   openRequests = 0;
   waitingBodyBytes = 0;
-  /** The user whose request a handler gets now, as the access check has found it; may be empty. */
+  /** The user of the current request, as the access check has found it; may be empty. */
   userName = '';
-  /** The key of the last request that the fast access check has allowed, or of a tenant's large one. */
+  /** The key of the last request that the fast access check allowed, or of a tenant's large request. */
   signingKey: SigningKey | undefined;
   /** Undefined without TLS. */
   tls: TlsPeer | undefined;
-  /** Whether a broker has been admitted on it as a replica, which gets the whole log. */
+  /** Whether the peer was admitted as a replica, which gets the whole log. */
   isReplica = false;
-  /** Whether it began with a PROXY header. */
+  /** Whether the connection began with a PROXY header. */
   isProxied = false;
   /** Whether its client was told to go on with a new connection. */
   wasSentAway = false;
@@ -112,7 +112,7 @@ export class ServerConnection extends BudgetedChannel {
     this.turn.readOn(this);
   }
 
-  /** While `frame` is served: it is served again after `end`, and before all that follows it. */
+  /** Call it while `frame` is served. The frame is served again after `end`, before all later frames. */
   repeatAfter(end: Promise<void>, frame: Buffer): void {
     void this.holdInputUntil(
       end.catch((error: unknown) => {
@@ -123,7 +123,7 @@ export class ServerConnection extends BudgetedChannel {
     this.cutter.push(frame, () => false);
   }
 
-  /** The same after the other work of its tenant. */
+  /** Like `repeatAfter`, but the frame is served again after the other work of its tenant. */
   repeatInShare(frame: Buffer): void {
     this.cutter.holdBack();
     this.pause();
@@ -151,7 +151,7 @@ export class ServerConnection extends BudgetedChannel {
     return codes === undefined || codes.has(code);
   }
 
-  /** The answer for an exception in a request that the dispatcher does not watch. Contains a bug. */
+  /** The answer for an exception in a request that bypasses the dispatcher. A bug is contained. */
   refusalFor(work: string, error: unknown): Outgoing {
     return this.#owner.refusalFor(work, error);
   }
@@ -209,7 +209,7 @@ export class ServerConnection extends BudgetedChannel {
     if (this.account !== before && before === this.account?.shares.newcomers) this.#payForOpening();
   }
 
-  /** Its tenant is known now. The first answer waits in its line, which slows a client that reconnects. */
+  /** The first answer waits in the line of the now known tenant. This slows a client that reconnects. */
   #payForOpening(): void {
     const { account } = this;
     if (account?.isLimited !== true) return;

@@ -78,23 +78,23 @@ export interface ServerOptions {
   readonly frameBytesMax?: number;
   /** While more output than this waits, nothing is read from a connection. */
   readonly outputBytesMax?: number;
-  /** By default from the limit of open files. */
+  /** By default derived from the limit of open files. */
   readonly connectionsMax?: number;
-  /** The same if all have TLS; by default from the limit of memory. */
+  /** The limit if all connections have TLS; by default derived from the limit of memory. */
   readonly tlsConnectionsMax?: number;
-  /** For the buffers of all connections; by default from the limit of memory. */
+  /** The limit for the buffers of all connections; by default derived from the limit of memory. */
   readonly bufferBytesMax?: number;
   /** How long requests may wait for others, so that fewer turns handle them; by default 0. */
   readonly gatheringMs?: () => number;
-  /** For a server whose new clients cause much work: a burst of them is accepted, and then read. */
+  /** For a server whose new clients cause much work: it accepts a burst of connections before it reads. */
   readonly acceptsFirst?: boolean;
   /** Accepts TLS connections. If it is absent, they are refused. */
   readonly tls?: ServerTls | undefined;
-  /** Whether the PROXY header of a peer counts. If it is absent, all do. */
+  /** Whether the PROXY header of a peer is trusted. If absent, all peers are trusted. */
   readonly isProxySender?: (peer: Address) => boolean;
 }
 
-/** Serves a request from its bytes. False: it has done nothing, and the dispatcher serves it. */
+/** Serves a request from its bytes. Returns false if it has done nothing: the dispatcher then serves it. */
 export type FastHandler = (
   scan: HeaderScan,
   buffer: Buffer,
@@ -107,8 +107,8 @@ type FastAccess = (
 ) => boolean;
 
 /**
- * Why a client may not make a request; undefined: it may. After a promise it is asked again, and the
- * connection waits meanwhile. The body is valid during the call.
+ * Returns why a client may not make a request, or undefined if it may. After a promise the check is
+ * called again, and the connection waits meanwhile. The body is valid during the call.
  */
 type AccessCheck = (command: Command, connection: ServerConnection) => Decision;
 type Decision = Failure | Promise<void> | undefined;
@@ -117,9 +117,9 @@ export interface ServerParts {
   readonly dispatcher: Dispatcher;
   /** Decides once for each request, before its handler. Absent: everything is allowed. */
   readonly access?: AccessCheck | undefined;
-  /** Asked before a fast handler. `access` decides if this or that handler returns false. */
+  /** Called before a fast handler. If this check or the handler returns false, `access` decides. */
   readonly fastAccess?: FastAccess | undefined;
-  /** Whoever checks the users gives each connection its account. */
+  /** The code that checks the users gives each connection its account. */
   readonly shares?: FairShares | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
@@ -130,7 +130,7 @@ export interface ServerParts {
   readonly hasBacklog?: () => boolean;
   /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
   readonly http2?: HttpAcceptor;
-  /** The same for HTTP/1. */
+  /** Like `http2`, for the connections that speak HTTP/1. */
   readonly http1?: HttpAcceptor;
   readonly onClosed?: (connection: ServerConnection) => void;
 }
@@ -402,7 +402,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     this.#dispatch(connection, buffer.subarray(start, end), asked, refusal);
   }
 
-  /** `asked`: the request, if `decided` is the result of its access check. */
+  /** `asked` is the decoded request, and is given if `decided` is the result of its access check. */
   #dispatch(client: ServerConnection, frame: Buffer, asked?: Command, decided?: Decision): void {
     const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();

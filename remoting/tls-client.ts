@@ -31,16 +31,16 @@ export interface ClientTls {
 
 /** TLS settings as an application passes them, with texts in PEM form. */
 export interface TlsOptions {
-  /** Authorities whose servers are trusted; those that Node trusts when absent. */
+  /** The trusted authorities; by default those that Node trusts. */
   readonly trusted?: string | undefined;
   /** The client certificate, sent to servers that ask for one. */
   readonly certificate?: string | undefined;
   readonly key?: string | undefined;
-  /** Files instead of these two texts. A new connection reads them again, so they may be renewed. */
+  /** Files instead of the certificate and key texts. Each new connection reads them, to allow renewal. */
   readonly certificateFile?: string | undefined;
   readonly keyFile?: string | undefined;
   readonly keyPassword?: string | undefined;
-  /** The name that servers' certificates have, where it is not the host that is dialled. */
+  /** The name in the servers' certificates, if it differs from the dialled host. */
   readonly serverName?: string | undefined;
   /** False: any certificate is accepted, so a man in the middle can read and change everything. */
   readonly verifiesServer?: boolean | undefined;

@@ -1,6 +1,6 @@
 /**
- * Wraps a TLS socket, after its handshake, as a connection with the addresses of the one below it.
- * TLS runs directly on the socket of that connection, which is faster, or else on a stream.
+ * Wraps a TLS socket, after its handshake, as a connection with the addresses of the underlying
+ * connection. TLS runs directly on the underlying socket, which is faster, or else on a stream.
  */
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';

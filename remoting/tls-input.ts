@@ -1,7 +1,7 @@
 /** Reads the decrypted input of all TLS sockets into one buffer. */
 import type { TLSSocket } from 'node:tls';
 
-/** TLS decrypts at most this much at a time. Its reader uses it up before the next part comes. */
+/** TLS decrypts at most this much at a time. The reader consumes each part before the next comes. */
 const decrypted = Buffer.allocUnsafeSlow(16_384);
 
 /**

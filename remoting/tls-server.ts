@@ -27,7 +27,7 @@ export interface ServerTls {
   readonly clientCertificate: 'none' | 'optional' | 'require';
   /** Whether that certificate must come from an authority that is trusted. */
   readonly verifiesClients: boolean;
-  /** Whether a name in a verified certificate may sign a user in. If it is absent, none may. */
+  /** Whether a name in a verified certificate may sign a user in. If absent, no name may. */
   readonly isClientName?: ((name: string) => boolean) | undefined;
 }
 
@@ -45,7 +45,7 @@ export interface Handshake {
   readonly offersHttp2: boolean;
   /** Returns the receiver of the secure connection's events. */
   readonly onSecure: (connection: Connection, peer: TlsPeer) => ConnectionEvents;
-  /** At most once, and not after `onSecure`. */
+  /** Called at most once, and not after `onSecure`. */
   readonly onFailed: (reason: string) => void;
 }
 
@@ -107,7 +107,7 @@ function shakeHands(
       return;
     }
     isOver = true;
-    // Undocumented, but the only report of a broken record. Node would buffer all that follows it.
+    // Undocumented, but the only report of a broken record. Node would buffer all input after it.
     socket.on('_tlsError', (error: Error) => socket.destroy(error));
     const secure = connectionOverTls(socket, below, clock, limits?.slices);
     secure.start(onSecure(secure, peerOf(socket, tls)));

@@ -41,7 +41,7 @@ export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls 
     trusted: settings['tls.server.trustCertPath'],
     isSelfSigned: settings['tls.server.certPath'] === '',
   });
-  // Without that file, every public authority could make a certificate for a user.
+  // Without `trustCertPath`, every public authority could make a certificate for a user.
   const signsIn = settings['tls.server.authClient'] && settings['tls.server.trustCertPath'] !== '';
   const forCalls = signsIn ? clientTlsOf(machine, settings)?.certificates : undefined;
   const isClientName = (name: string) =>

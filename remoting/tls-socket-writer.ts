@@ -5,7 +5,7 @@
 import type { Writable } from 'node:stream';
 import type { Clock, StreamWriter } from '../runtime/mod.ts';
 
-/** Node reports writes that follow a drain without a pause, so a fast reader would delay all others. */
+/** Node reports successive writes without a pause. Without this limit, a fast reader delays others. */
 export const BYTES_IN_A_ROW = 1024 * 1024;
 
 export class TlsSocketWriter implements StreamWriter {

@@ -1,22 +1,22 @@
 /**
  * The end of a turn of the event loop, when answers are sent.
  *
- * Code that writes into an outbox marks it. After all input of the turn has been handled, four
- * steps follow: `beforeAnswers` runs (a broker writes its log there); every marked outbox is
- * written; `afterAnswers` runs (a broker adds the new messages to their queues); the outboxes that
- * it marked are written. One write per connection instead of one per answer is the largest single
- * gain of the send path.
+ * Code that writes into an outbox marks it. After all input of the turn has been handled, four steps
+ * follow: `beforeAnswers` runs (a broker writes its log there); every marked outbox is written;
+ * `afterAnswers` runs (a broker adds the new messages to their queues); the outboxes that it marked are
+ * written. One write per connection instead of one per answer is the largest single gain of the send
+ * path.
  *
- * A turn is bounded in time. When it is long, connections with much or costly input are put off, and
- * when it is too long, all are. They wait in lines by the cost of their requests, and each line gets
- * the same time in a turn, so that costly clients delay only each other. Connections with a single
- * cheap request have their own line, so that they do not wait for those that bring many.
+ * A turn is bounded in time. In a long turn, connections with much or costly input are put off. In a
+ * turn that is too long, all connections are put off. They wait in lines by the cost of their requests,
+ * and each line gets the same time in a turn, so that costly clients delay only each other. Connections
+ * with a single cheap request have their own line, so they do not wait behind busy connections.
  */
 import type { Clock } from '../runtime/mod.ts';
 import { Backlog } from './limits/backlog.ts';
 import { KindCosts } from './limits/request-cost.ts';
 
-/** The highest expected time of a request in each line. The first is for single requests. */
+/** The highest expected time of a request in each line. The first line is for single requests. */
 const LINE_MS_MAX = [0, 0, 2, 16, Number.POSITIVE_INFINITY];
 
 export interface Flushable {
@@ -43,7 +43,7 @@ export interface TurnHooks {
   readonly afterAnswers?: ((turn: EndingTurn) => void) | undefined;
   /** All output of the turn has been sent. */
   readonly afterTurn?: (() => void) | undefined;
-  /** While it returns true, every turn counts as long, and input that was put off waits further. */
+  /** While it returns true, every turn counts as long, and input that was put off keeps waiting. */
   readonly mustBeShort?: (() => boolean) | undefined;
   /** While it returns true, larger requests are held back. */
   readonly hasBacklog?: (() => boolean) | undefined;
@@ -65,7 +65,7 @@ export class Turn {
   #longFromMs = Number.POSITIVE_INFINITY;
   #tooLongFromMs = Number.POSITIVE_INFINITY;
   #scheduled = false;
-  /** Of the scheduled turn, and of the one that is ending. */
+  /** The start of the scheduled turn, and the start of the turn that is ending. */
   #startMs = 0;
   #endingStartMs = 0;
   /**
@@ -83,7 +83,7 @@ export class Turn {
     this.backlog = new Backlog({ clock, hasBacklog, schedule: () => this.schedule() });
   }
 
-  /** `outbox` has something to write. Once per outbox and turn: the caller keeps track. */
+  /** Notes that `outbox` has output. The caller must call it only once for each outbox and turn. */
   mark(outbox: Flushable): void {
     this.#marked.push(outbox);
     if (!this.#isEnding) this.schedule();
@@ -146,7 +146,7 @@ export class Turn {
     this.backlog.planTurn();
   }
 
-  /** Serves at least one input in each turn, so that a busy server does not starve them. */
+  /** Serves at least one held input in each turn, so that held inputs do not starve on a busy server. */
   #serveHeld(): void {
     for (let input = this.backlog.takeNext(); input; input = this.backlog.takeNext()) {
       input.readOn();
@@ -175,7 +175,7 @@ export class Turn {
       this.#longFromMs = startMs + sliceMs;
       this.#tooLongFromMs = Number.POSITIVE_INFINITY;
       line.delete(input);
-      // The cost of its kind may have become known while it waited.
+      // The cost of this kind of request may have become known while the input waited.
       if (expectedMs > 0 && this.#lines.indexOf(line) <= 1) {
         this.readOn(input);
         continue;

@@ -11,7 +11,7 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 
-/** Until there is a first list. */
+/** The pause between attempts until there is a first list. */
 const RETRY_MS = 1000;
 
 export interface NameServerSource {
@@ -29,7 +29,7 @@ export class NameServerWatch {
   #timer: Timer | undefined;
   #isStopped = false;
 
-  /** Asks at once. */
+  /** Asks the source at once. */
   constructor(
     runtime: Runtime,
     source: NameServerSource,
@@ -69,8 +69,8 @@ export class NameServerWatch {
 }
 
 /**
- * Returns a search for all addresses of these host names. A name that cannot be looked up keeps the
- * addresses that it had; the search fails only if no name can.
+ * Returns a search for all addresses of these host names. A name that cannot be looked up keeps its
+ * earlier addresses. The search fails only if all lookups fail.
  */
 export function lookUpAll(
   { network }: Runtime,

@@ -19,7 +19,7 @@ export interface BacklogParts {
 
 export class Backlog<Input> {
   readonly #parts: BacklogParts;
-  /** By the sizes of their requests, in powers of two. */
+  /** One lane for each request size, in powers of two. */
   readonly #lanes = new Lanes<number, Input>();
   readonly #held = new Set<Input>();
   #isCheckPlanned = false;
@@ -28,7 +28,7 @@ export class Backlog<Input> {
     this.#parts = parts;
   }
 
-  /** Whether larger requests must wait. New ones do not overtake those that wait already. */
+  /** Whether larger requests must wait. New requests do not overtake waiting ones. */
   get isHolding(): boolean {
     return this.#held.size > 0 || this.#parts.hasBacklog();
   }

@@ -7,7 +7,7 @@ import { COUNTED_BYTES_MIN, type Holder, type MemoryBudget } from './memory-budg
 
 /** A larger frame is read only when the budget has room for all of it. */
 const LARGE_FRAME_BYTES = 262_144;
-/** The same for answers that are passed on: thousands of clients may get one at the same moment. */
+/** The same limit for forwarded answers: thousands of clients may get one at the same moment. */
 const LARGE_PASSED_FRAME_BYTES = 65_536;
 /** A whole frame counts as progress of the peer, and so does this much of a frame. */
 const PROGRESS_BYTES = 65_536;

@@ -23,7 +23,7 @@ export class ConnectionBursts {
     this.#clock = clock;
   }
 
-  /** Pauses the connection until a turn brings no new one. */
+  /** Pauses the connection until a turn accepts no new connection. */
   add(connection: Pausable): void {
     connection.pause();
     this.#unread.push(connection);

@@ -12,9 +12,9 @@ import {
   type FairShares,
 } from '../../runtime/mod.ts';
 
-/** A step only passes the bytes on, and Node may do the work after it. */
+/** The least time that a step counts as. It only passes bytes on, and Node may do the work later. */
 const STEP_MS = 0.5;
-/** The later steps of so many handshakes may fall into one turn. */
+/** The most handshakes whose later steps may fall into one turn. */
 export const UNPACED_MAX = 128;
 
 type Waiting = Pick<Connection, 'handTo' | 'pause' | 'resume' | 'remote'>;
@@ -43,7 +43,7 @@ export class HandshakeTurns {
     return this.#unpaced < UNPACED_MAX;
   }
 
-  /** Call the result once, when that handshake is over. */
+  /** Counts an unpaced handshake. Call the returned function once, when the handshake is over. */
   countUnpaced(): () => void {
     this.#unpaced++;
     return () => void this.#unpaced--;

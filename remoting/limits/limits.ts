@@ -3,11 +3,11 @@ import { counter, gauge, type Meter } from '../../metrics/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
 import { FRAME_BYTES_MAX } from '../frame-cutter.ts';
 
-/** Even a small server takes this many, if it may open the files. */
+/** Even a small server takes this many connections, if its limit of open files allows it. */
 const CONNECTIONS_MIN = 20_000;
 /** An idle connection needs a third of this, in the process and in the kernel. */
 const MEMORY_PER_CONNECTION = 16_384;
-/** An idle connection with TLS needs a third of this too. */
+/** An idle connection with TLS needs a third of this memory. */
 const MEMORY_PER_TLS_CONNECTION = 163_840;
 /** For the store, replication, the management port and calls to other servers. */
 const RESERVED_FILES = 1024;

@@ -2,16 +2,16 @@
  * One bound for the buffers of all connections of a server: unfinished requests and unsent answers.
  *
  * Above half of the bound the server slows clients down. Large requests wait unread, the smallest
- * first; a client gets no more answers than it reads; and clients that have stalled are dropped.
- * Above three quarters, large answers are put off, and above seven eighths all but small ones. Above
- * the whole bound, those that have held the most for the longest time are dropped.
+ * first; a client gets no more answers than it reads; and clients that have stalled are dropped. Above
+ * three quarters, large answers are put off, and above seven eighths all but small answers. Above the
+ * whole bound, the clients that have held the most for the longest time are dropped.
  */
 import { assert, type Clock, hasAny, type Timer } from '../../runtime/mod.ts';
 
 /** Smaller buffers are not counted: the limit of connections bounds them. */
 export const COUNTED_BYTES_MIN = 8192;
 const STALL_MS = 1000;
-/** One large message may go to many clients at once. It counts for each, but is in memory once. */
+/** Time to read before a drop. A message to many clients counts for each, but is in memory once. */
 const READ_MS = 250;
 const CHECK_MS = 100;
 /** The least time between two searches above the bound. */
@@ -24,7 +24,7 @@ export interface Holder {
   readonly waitingBytes: number;
   /** Whether it waits for its client to send or to read. */
   readonly isBusy: boolean;
-  /** Whether it has use for a large frame now. */
+  /** Whether the holder can use a large frame now. */
   readonly mayRead: boolean;
   /** Frees the buffers that are not in use, and calls `recount`. */
   trim(): void;
@@ -46,9 +46,9 @@ export class MemoryBudget {
   readonly #clock: Clock;
   readonly #bytesMax: number;
   readonly #accounts = new Map<Holder, Account>();
-  /** With the bytes that each has asked for. */
+  /** The waiting holders, with the bytes that each has asked for. */
   readonly #waiting = new Map<Holder, number>();
-  /** Those whose large request is arriving, and since when. */
+  /** The holders whose large request is arriving, with the time of the grant. */
   readonly #granted = new Map<Holder, number>();
   #timer: Timer | undefined;
   #nextSearchMs = 0;
@@ -72,7 +72,7 @@ export class MemoryBudget {
     return this.usedBytes > (this.#bytesMax * 3) / 4;
   }
 
-  /** Whether all answers that count should be put off. */
+  /** Whether all answers that are large enough to be counted should be put off. */
   get isNearlyFull(): boolean {
     return this.usedBytes > (this.#bytesMax * 7) / 8;
   }
@@ -104,7 +104,7 @@ export class MemoryBudget {
     account.isBusy = holder.isBusy;
   }
 
-  /** Asks for the memory of a large request. False: `grant` follows later. */
+  /** Asks for the memory of a large request. If it returns false, `grant` is called later. */
   ask(holder: Holder, bytes: number): boolean {
     if (holder.mayRead && !this.hasQueue && this.#fits(bytes)) {
       this.#grant(holder);
@@ -128,7 +128,7 @@ export class MemoryBudget {
     this.finish(holder);
   }
 
-  /** One large request may always arrive. Otherwise those that wait could block each other. */
+  /** One large request may always arrive. Otherwise the waiting requests could block each other. */
   #fits(bytes: number): boolean {
     return this.#granted.size === 0 || this.usedBytes + bytes <= this.#bytesMax / 2;
   }
@@ -184,8 +184,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Those that must give way to a request of `bytes`: theirs is at least twice as large, and has been
-   * arriving for long. The oldest ones may go on in any case, so that slow clients make progress.
+   * The holders that must give way to a request of `bytes`: their request is at least twice as large,
+   * and has been arriving for long. The oldest may always go on, so that slow clients make progress.
    */
   #findSlow(bytes: number): Set<Holder> {
     const slow = new Set<Holder>();

@@ -1,7 +1,7 @@
 /**
- * Predicts which requests are costly, from the time that earlier ones took: those of the same
- * connection, and those of the same kind. A pause of the process can make any request look costly,
- * so only three in a row count.
+ * Predicts which requests are costly, from the time of earlier requests of the same connection or of
+ * the same kind. A pause of the process can make any request look costly, so only three costly requests
+ * in a row count.
  */
 
 /** A request that takes this long is costly. */
@@ -15,7 +15,7 @@ const JSON_START_BYTES = 24;
 export class Cost {
   readonly #times: [number, number, number] = [0, 0, 0];
 
-  /** The shortest of the last three times; 0 unless that is costly. */
+  /** The shortest of the last three times, or 0 if that time is not costly. */
   get expectedMs(): number {
     const times = this.#times;
     const ms = Math.min(times[0], times[1], times[2]);
@@ -30,10 +30,10 @@ export class Cost {
   }
 }
 
-/** It has entries only for kinds whose last request was costly, so unknown codes leave none. */
+/** Has entries only for kinds whose last request was costly, so unknown codes leave no entry. */
 export class KindCosts {
   readonly #costs = new Map<number, Cost>();
-  /** A kind without an entry. It saves a search for each of many equal requests. */
+  /** A kind that is known to have no entry. This saves a search for each of many equal requests. */
   #cheapKind = NO_KIND;
 
   note(kind: number, ms: number): void {

@@ -10,7 +10,7 @@ import { type ConnectionEvents, StreamConnection, type StreamParts } from '../..
 
 export const SLICE_BYTES_MIN = 32 * 1024;
 export const ALLOWANCE_BYTES = 32 * 1024 * 1024;
-/** A connection may take this part of what is left. */
+/** A connection may take this part of the remaining allowance. */
 const SHARE = 1 / 32;
 
 export class SliceAllowance {

@@ -1,6 +1,6 @@
 /**
- * Shares a large answer among the requests of one turn. No change of that turn has been answered
- * yet, so no client can expect to see it.
+ * Shares a large answer among the requests of one turn. No change made in that turn has been
+ * acknowledged yet, so no client can expect the answer to show it.
  */
 import type { Clock } from '../../runtime/mod.ts';
 

@@ -1,4 +1,4 @@
-/** Lets costly requests take turns: when a turn has had its share of them, others wait for a later one. */
+/** Lets costly requests take turns: when a turn has had its share, the rest wait for a later turn. */
 import { Failure } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
@@ -19,7 +19,7 @@ export class TurnQueue<T> {
     this.#shareOf = shareOf;
   }
 
-  /** In the order of the calls. Throws a `Failure` if too many wait. */
+  /** Runs `work` in the order of the calls. Throws a `Failure` if too many calls wait. */
   run(work: () => T): T | Promise<T> {
     if (this.#used < 1 && this.#waiting.length === 0) return this.#do(work);
     if (this.#waiting.length === WAITING_MAX) {

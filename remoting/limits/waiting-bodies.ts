@@ -4,7 +4,7 @@ import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { Outgoing } from '../command-to-send.ts';
 import type { NoteRefusal } from './refusals.ts';
 
-/** A body of this size is taken from any connection that has none waiting. */
+/** A body of this size is accepted from any connection that has no body waiting. */
 const SMALL_BYTES = 8192;
 
 interface Client {

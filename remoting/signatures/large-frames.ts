@@ -18,7 +18,7 @@ export class LargeFrames {
   readonly #begun = new WeakMap<ServerConnection, { key: SigningKey; check: PartCheck }>();
   #signature: ScannedSignature | undefined;
 
-  /** Hashes one part. After the last, returns the key of the connection if that has signed the frame. */
+  /** Hashes one part. After the last part, returns the connection's key if the signature is valid. */
   verify(
     client: ServerConnection,
     scan: HeaderScan,

@@ -1,16 +1,16 @@
 /**
- * Decides when a second thread verifies signatures (ADR 56). It adds to the total CPU time, so it
- * pays only while the event loop is the limit, and has a core to itself. Both show in the same figure:
- * the share of the time in which the event loop runs. If the thread fails, it is not started again.
+ * Decides when a second thread verifies signatures (ADR 56). The thread adds to the total CPU time, so
+ * it helps only while the event loop is the bottleneck and has a core to itself. One figure shows both:
+ * the share of the time in which the event loop runs. A failed thread is not started again.
  */
 import { JOBS_PER_WAKE_UP, SignatureJobs } from '../../protocol/mod.ts';
 import type { Runtime, SecondThread, Timer } from '../../runtime/mod.ts';
 import { WaitingInput } from './waiting-input.ts';
 
 const PERIOD_MS = 100;
-/** A period with fewer requests that the thread could take tells nothing about its use. */
+/** A period with fewer signed requests does not show whether the thread is useful. */
 const REQUESTS_PER_MS_MIN = 4;
-/** The use begins above this share, and ends below that one, after so many periods in a row. */
+/** The thread is used after `periods` in a row above `BEGIN.share`, until some below `END.share`. */
 const BEGIN = { share: 0.8, periods: 8 };
 const END = { share: 0.65, periods: 3 };
 /** The thread and its memory are given back after a time of this length without use. */
@@ -55,7 +55,7 @@ export class SignatureThread {
     if (nowMs - this.#periodStartMs >= PERIOD_MS) this.#endPeriod(this.#secondThread, nowMs);
   }
 
-  /** For good. Input that waits is still served at the end of its turn. */
+  /** Closes the thread for ever. Input that waits is still served at the end of its turn. */
   close(): void {
     this.#secondThread = undefined;
     this.#running?.timer.cancel();

@@ -8,7 +8,7 @@
 import { JOB_BYTES, type SignatureJobs, type SigningKey } from '../../protocol/mod.ts';
 
 export interface SignedSource {
-  /** The key of its last allowed request. Input of strangers never waits. */
+  /** The key of the source's last allowed request. Input without a known key never waits. */
   readonly signingKey: SigningKey | undefined;
   /** How much of its next input belongs to a frame that has begun; infinite if unknown. */
   readonly missingBytes: number;
@@ -18,7 +18,7 @@ export interface SignedSource {
 interface Span {
   readonly source: SignedSource;
   readonly key: SigningKey;
-  /** The block of the key lies before it. */
+  /** The block of the key lies before this position. */
   readonly start: number;
   end: number;
   /** Where the first frame without a job starts. */

@@ -43,8 +43,8 @@ export type SyncDone = (error?: DiskError, mayRetry?: boolean) => void;
 
 export interface BackgroundDisk {
   /**
-   * Writes in order, up to the first failure. `done` gets the number of complete writes. The next
-   * one may be done in part; repeat it with a blocking call to learn the error.
+   * Writes in order, up to the first failure. `done` gets the number of complete writes. The next write
+   * may be done in part; repeat it with a blocking call to learn the error.
    */
   write(writes: readonly FileWrite[], done: (count: number) => void): RunningWrites;
   /** Reads into the system's cache, so that blocking calls soon after it are quick. Ignores errors. */

@@ -4,7 +4,7 @@ import { offAbort, onAbort } from './abort.ts';
 export interface Timer {
   /** Idempotent; a cancelled timer never runs again. */
   cancel(): void;
-  /** Lets the process end while this timer waits. Only real timers of `every` have it. */
+  /** Lets the process end while this timer waits. Only real timers from `every` have this method. */
   unref?(): void;
 }
 

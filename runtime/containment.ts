@@ -16,7 +16,7 @@ export const CONTAINED = 'Contained an internal error: please report it';
 
 /** Expected conditions have classes of their own, with other names. */
 const BUG_NAMES = /^(?:Assertion|Range|Reference|Syntax|Type|URI)?Error$/;
-/** The top of a stack. Its first line alone may be that of `assert`, or of a function of Node. */
+/** Matches the top frames of a stack. The first frame alone may be `assert` or a function of Node. */
 const PLACE = /(?:\n +at .{0,300}){1,4}/;
 /** Later kinds of errors are only counted. */
 const LOGGED_MAX = 1000;

@@ -62,20 +62,20 @@ export interface FolderLock {
 export interface Disk {
   /** The size of the memory that the page cache may use. */
   readonly memoryBytes: number;
-  /** The used share of the heap for long-lived objects, with garbage. At 1 the process ends. */
+  /** The used share of the heap for long-lived objects, including garbage. At 1 the process ends. */
   measureHeap(): number;
   /** How many files and connections the process may have open; infinite if unknown. */
   readonly openFilesMax: number;
-  /** Changes when the machine starts, and so when unsynced data may be gone. Empty if unknown. */
+  /** Changes at each start of the machine, after which unsynced data may be gone. Empty if unknown. */
   readonly bootId: string;
   /**
-   * Opens for reading and writing; `create` makes it when it is missing (its folder must exist).
-   * `read` opens only for reading, which also works on a read-only file system.
-   * If the file `replaced` exists, this file is readable by its group and by others only if that
-   * one is. The owner and the group themselves are not copied.
+   * Opens for reading and writing; `create` makes a missing file (its folder must exist). `read` opens
+   * only for reading, which also works on a read-only file system. If the file `replaced` exists, the
+   * group and other users can read the new file only if they can read `replaced`. The owner and the
+   * group themselves are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
-  /** For work on many files, most of which are on the disk of `folder`. Call it before they change. */
+  /** For work on many files, most of them on the disk of `folder`. Call it before the files change. */
   openBackground(folder: string): BackgroundDisk;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;
@@ -86,19 +86,17 @@ export interface Disk {
   list(folder: string): FolderEntry[];
   /** Makes the folder and those above it; `makeDurableFolder` also makes their names durable. */
   makeFolder(folder: string): void;
-  /** Within one disk; else throws `OtherDisk`. */
+  /** Works only within one disk; otherwise throws `OtherDisk`. */
   rename(from: string, to: string): void;
-  /**
-   * Removes a file or a folder with all in it; fine when it is missing. Off the caller's thread.
-   */
+  /** Removes a file, or a folder with its content, off the caller's thread. A missing path is no error. */
   remove(path: string): Promise<void>;
   syncFolder(folder: string): void;
   /** As `syncFolder`, off the caller's thread: calls back later. Throws when it cannot begin. */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void;
   space(folder: string): DiskSpace;
   /**
-   * Takes all rights to a file or folder from everybody but its owner and its group, if this process
-   * may. New files are made that way. Absent if the disk knows no rights.
+   * Removes the rights of everybody but the owner and the group from a file or folder, if this process
+   * may. New files are created that way. Absent if the disk has no access rights.
    */
   makePrivate?(path: string): void;
   /**

@@ -7,15 +7,15 @@
 const BYTES_MIN = 2048;
 
 /**
- * Nothing may use the buffer afterwards, and no write of it may be under way. A view of a part of
- * its memory is left alone, and so is every buffer on Node 20.
+ * Nothing may use the buffer afterwards, and no write of it may be under way. Does nothing if the
+ * buffer is a view of only a part of its memory, or on Node 20.
  */
 export function freeBuffer({ buffer, length }: Buffer): void {
   const isWhole = length >= BYTES_MIN && length === buffer.byteLength;
   if (isWhole) (buffer as { transfer?(bytes: number): unknown }).transfer?.(0);
 }
 
-/** Like `freeBuffer`, for a view whose memory has no other use, unless it is Node's pool of small buffers. */
+/** Like `freeBuffer`, for a view whose memory has no other use. Never frees Node's buffer pool. */
 export function freeMemoryOf({ buffer }: Buffer): void {
   if (buffer.byteLength > Buffer.poolSize) freeBuffer(Buffer.from(buffer));
 }

@@ -15,12 +15,12 @@ import { type Connection, type ConnectionEvents, NetworkError } from './network.
 import type { Runtime } from './runtime.ts';
 import { tlsModule } from './tls/tls-module.ts';
 
-/** It is checked this often, so twice as much may pass. Amazon S3 waits for about 20 s. */
+/** Idle connections are checked this often, so they may stay twice as long. Amazon S3 waits about 20 s. */
 const IDLE_MS = 8000;
 
 export interface HttpParts {
   readonly runtime: Pick<Runtime, 'clock' | 'network'>;
-  /** Undefined for those that Node trusts. */
+  /** If undefined, the authorities that Node trusts are used. */
   readonly authorities: SecureContext | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -50,7 +50,7 @@ export class HttpConnections {
 
   constructor(parts: HttpParts, idleMax: number) {
     this.#parts = parts;
-    // Each running request listens, and Node 20 warns of more than ten listeners.
+    // Each running request listens to the signal, and Node 20 warns of more than ten listeners.
     if (parts.signal !== undefined) setMaxListeners(0, parts.signal);
     this.agent = new (httpModule().Agent)({
       keepAlive: idleMax > 0,
@@ -79,7 +79,7 @@ export class HttpConnections {
     this.#parts.signal?.removeEventListener('abort', this.closeIdle);
   };
 
-  /** False: the agent closes the socket. */
+  /** If it returns false, the agent closes the socket. */
   #rest(socket: Duplex & { unref(): void }): boolean {
     const { runtime, signal } = this.#parts;
     if (signal?.aborted === true) return false;

@@ -43,7 +43,7 @@ export interface HttpRequest {
 export interface HttpAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** It is whole if the headers have a length or announce chunks. Otherwise it may be cut. */
+  /** The body is complete if the headers have a length or announce chunks. Otherwise it may be cut. */
   readonly body: Buffer<ArrayBuffer>;
 }
 
@@ -52,7 +52,7 @@ export function exchange(parts: HttpParts, asked: HttpRequest): Promise<HttpAnsw
   return new HttpClient(parts, 0).exchange(asked);
 }
 
-/** Uses its connections again, so it is only for requests that may be repeated. */
+/** Reuses its connections, so it is only for requests that may be repeated. */
 export class HttpClient {
   readonly #parts: HttpParts;
   readonly #connections: HttpConnections;
@@ -71,7 +71,7 @@ export class HttpClient {
       return await first.run();
     } catch (error) {
       if (!first.hasLostOldConnection) throw error;
-      // What has ended this connection has probably ended the other idle ones too.
+      // The cause that has ended this connection has probably ended the other idle connections too.
       this.#connections.closeIdle();
       if (error instanceof NetworkError && error.code === 'TimedOut') throw error;
       return await this.#begin(asked).run();
@@ -85,7 +85,7 @@ export class HttpClient {
       url,
       method,
       agent: this.#connections.agent,
-      // The agent only sorts its connections by this.
+      // The agent uses this value only to group its connections.
       host: url.origin,
       path: `${url.pathname}${url.search}`,
       headers: { ...asked.headers, ...(isLong(body) && { expect: '100-continue' }) },
@@ -137,8 +137,8 @@ class Exchange {
       watch.cancel();
       patience?.cancel();
       signal?.removeEventListener('abort', abort);
-      // Does nothing if the connection is idle again. With an error, because unsent bytes must not
-      // keep the connection and the caller's buffer.
+      // Does nothing if the connection is idle again. Passes an error, because unsent bytes must not
+      // keep the connection and the caller's buffer alive.
       this.#outgoing.destroy(new Error('The request is over'));
     }
   }
@@ -196,7 +196,7 @@ class Exchange {
   }
 }
 
-/** A body of a known length is copied as it arrives, so that no turn copies all of it. It takes its chunks over. */
+/** Owns the chunks that it gets. With a known length each is copied on arrival, so no turn copies all. */
 class Body {
   length = 0;
   readonly #expected: Buffer<ArrayBuffer>;
@@ -241,7 +241,7 @@ class Turns {
   };
 }
 
-/** Node's parser copies what it keeps, and listens since before this call. */
+/** Node's parser copies what it keeps, and its listener runs before the listener added here. */
 function freeParsedInput(socket: Duplex): void {
   socket.off('data', freeBuffer).on('data', freeBuffer);
 }

@@ -8,7 +8,7 @@ export function andThen<T, R>(
   return value instanceof Promise ? value.then(use) : use(value);
 }
 
-/** `await` for a generator. Its driver gets a promise that never rejects, and must wait for it. */
+/** `await` for a generator. Yields a promise that never rejects; the driver must wait for it. */
 export function* awaiting<T>(value: T | Promise<T>): Generator<Promise<void>, T> {
   if (!(value instanceof Promise)) return value;
   const outcome: { take?: () => T } = {};

@@ -48,11 +48,12 @@ export interface Connection {
   close(): void;
   /** Ends the stream now; unsent bytes are lost. Idempotent. */
   destroy(): void;
-  /** Whether it keeps the process alive, as it does at first. Absent without a real socket. */
+  /** Sets whether the connection keeps the process alive, as at first. Absent without a real socket. */
   keepProcess?(isKept: boolean): void;
   /**
-   * Gives its socket to TLS, with `unread` put back. No callback runs afterwards, and `close` and
-   * `destroy` end the socket at once. Absent without a real socket; undefined if that is ending.
+   * Gives the socket to TLS, with `unread` put back. No callback runs afterwards, and `close` and
+   * `destroy` end the socket at once. Absent without a real socket. Returns undefined if the socket is
+   * ending.
    */
   releaseSocket?(unread?: Buffer): ReleasedSocket | undefined;
 }
@@ -61,14 +62,14 @@ export interface ReleasedSocket extends Pick<Connection, 'local' | 'remote'> {
   readonly stream: Duplex;
   /** Translates an error of the system. */
   readonly explain: (error: Error) => Error;
-  /** Must be told of input: while connections wait to be accepted, it holds readers back. */
+  /** Report all input to this object. It holds readers back while connections wait to be accepted. */
   readonly turns: { noteInput(reader: { hold(isHeld: boolean): void }, bytes: number): void };
 }
 
 export interface Listener {
-  /** Where it listens: the port is the real one when 0 was asked for. */
+  /** The listening address. If port 0 was asked for, it has the real port. */
   readonly address: Address;
-  /** Stops accepting; connections made stay. Resolves when the port is free. */
+  /** Stops accepting; existing connections stay open. Resolves when the port is free. */
   close(): Promise<void>;
 }
 
@@ -84,7 +85,7 @@ export interface ListenAddress extends Address {
 export interface Network {
   /** Whether turns of the event loop should be short now, because connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
-  /** Call it while accepting, if turns are short anyway: no other connection is then held for it. */
+  /** Call it while accepting, if turns are short anyway. No connection is then held back for accepting. */
   readonly noteShortTurns?: (() => void) | undefined;
   /** All addresses of a host name; rejects with a `NetworkError`. If absent, names are addresses. */
   readonly lookUp?: ((host: string) => Promise<readonly string[]>) | undefined;
@@ -139,7 +140,7 @@ export function splitAddresses(list: string): string[] {
   return list.split(/[;,\s]+/).filter((part) => part !== '');
 }
 
-/** Eight groups, or `::` for some of them, and nothing cut off at the end. */
+/** Whether the address has eight groups, or `::` for some of them, and is not cut off at the end. */
 function isWholeIpv6(host: string): boolean {
   if (host.includes('::')) return !/[^:]:$/.test(host);
   return host.split(':').length === (host.includes('.') ? 7 : 8);

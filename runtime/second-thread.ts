@@ -1,6 +1,6 @@
 /**
- * The interface to a thread that works beside the event loop, on memory that both share. The program
- * that composes the runtime decides what it runs. Nothing may wait for it: it can be late, or fail.
+ * The interface to a thread that works beside the event loop, on shared memory. The program that
+ * composes the runtime decides what the thread runs. Nothing may wait for it: it can be late, or fail.
  */
 
 export interface SecondThread {

@@ -83,7 +83,7 @@ export class StreamConnection implements Connection {
     if (!this.#closed && !this.#isHeld) this.#stream.resume();
   }
 
-  /** Like `pause` and `resume`, for the network itself. It reads while neither has stopped it. */
+  /** Like `pause` and `resume`, for the network. Input is read only if neither paused nor held. */
   hold(isHeld: boolean): void {
     this.#isHeld = isHeld;
     if (this.#closed || this.#isPaused) return;

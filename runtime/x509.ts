@@ -63,7 +63,7 @@ const TRUE = der(TAG.boolean, Buffer.of(0xff));
 /** The number of unused bits, then the bits. */
 const USAGE = { signsData: Buffer.of(7, 0x80), signsCertificates: Buffer.of(2, 0x04) };
 
-/** It is valid from a day before `nowMs`, because clocks differ. */
+/** The certificate is valid from a day before `nowMs`, because clocks differ. */
 export function makeCertificate(request: CertificateRequest): KeyPair {
   const { commonName, names, nowMs, validDays, issuer } = request;
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -126,7 +126,7 @@ function idOf(publicKey: KeyObject): Buffer {
   return createHash('sha256').update(bytes).digest().subarray(0, 16);
 }
 
-/** Other tools compute the id of a key differently. It is an octet string within another. */
+/** Reads the issuer's own id, because other tools compute ids differently. It is a nested octet string. */
 function findKeyId(issuer: KeyPair | undefined): Buffer | undefined {
   if (issuer === undefined) return undefined;
   const [{ raw }, id] = [new X509Certificate(issuer.cert), objectId(ID.subjectKeyId)];

@@ -25,11 +25,11 @@ export class ConnectionLimit<C extends Counted> {
   readonly #silent = new Set<C>();
   readonly #byHost = new Map<string, Set<C>>();
   readonly #withTls = new Set<C>();
-  /** In these sums, a plain connection counts as `#tlsMax`, and one with TLS as `#max`. */
+  /** In these sums, a plain connection has the weight `#tlsMax`, and a TLS connection `#max`. */
   #admittedWeight = 0;
   #silentWeight = 0;
 
-  /** It takes `max` plain connections, or `tlsMax` with TLS, or a mix of both. */
+  /** Allows `max` plain connections, or `tlsMax` with TLS, or a mix of both. */
   constructor(max: number, tlsMax = max) {
     this.#max = max;
     this.#tlsMax = Math.max(1, Math.min(max, tlsMax, TLS_MAX));
@@ -39,13 +39,13 @@ export class ConnectionLimit<C extends Counted> {
     return this.#max;
   }
 
-  /** The limit, for a client. */
+  /** The limit as a text for a client. */
   get text(): string {
     const isLower = this.#withTls.size > 0 && this.#tlsMax < this.#max;
     return `at most ${this.#max} connections${isLower ? `, or ${this.#tlsMax} with TLS` : ''}`;
   }
 
-  /** False a while before silent connections must make room. */
+  /** Becomes false some time before silent connections must make room. */
   get hasRoom(): boolean {
     return this.#admittedWeight + this.#silentWeight < this.#capacity;
   }
@@ -72,8 +72,8 @@ export class ConnectionLimit<C extends Counted> {
   }
 
   /**
-   * Call it at the first request. Returns the connections that must go: the quietest ones of the
-   * host that has the most, or else `connection` itself, as the last one.
+   * Call it at the first request. Returns the connections to close: the quietest connections of the
+   * host that has the most, or else `connection` itself, at the end of the list.
    */
   admit(connection: C): readonly C[] {
     const { host } = connection.remote;

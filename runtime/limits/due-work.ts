@@ -1,8 +1,8 @@
 /**
- * Does a piece of work for each item at once, unless much time has gone into such work already. Then
- * the items wait for later turns, each only once. They wait in lanes, such as topics, and the lanes
- * take turns, so that a crowded one does not delay the others. Every second item is from a lane that
- * was empty before, so that hundreds of crowded lanes do not delay a quiet one either.
+ * Does a piece of work for each item at once, unless such work has taken much time already. Then the
+ * items wait for later turns; no item is queued twice. They wait in lanes, such as topics, and the
+ * lanes take turns, so that a crowded lane does not delay the others. Every second item is from a lane
+ * that was empty before, so that hundreds of crowded lanes do not delay a quiet lane either.
  */
 import type { Clock } from '../clock.ts';
 import { Lanes } from './lanes.ts';
@@ -82,7 +82,7 @@ export class DueWork<T> {
   };
 }
 
-/** The same for the steps of calls, which need their results. */
+/** Like `DueWork`, for the steps of calls, which need the results. */
 export class DueSteps {
   readonly #due: DueWork<() => void>;
 
@@ -90,7 +90,7 @@ export class DueSteps {
     this.#due = new DueWork(clock, (step) => step(), leastMs);
   }
 
-  /** A promise only if the step must wait. */
+  /** Returns a promise only if the step must wait. */
   run<T>(lane: unknown, step: () => T): T | Promise<Awaited<T>> {
     const due = this.#due;
     if (due.hasTime) {

@@ -19,25 +19,25 @@ export const SLICE_MS = 0.15;
 export const DEBT_MS_MAX = 50;
 /** A tenant counts for this long after its last request. */
 export const ACTIVE_MS = 10_000;
-/** A step costs at least this, also where it takes no time, as in a simulation. */
+/** A step costs at least this time, even if it takes no time, as in a simulation. */
 const STEP_MS = 0.005;
 /** Bounds what one long step, or work in the background, adds to a debt. */
 const CHARGE_MS_MAX = 250;
-/** Time that was not measured for an account is charged up to this multiple of what was. */
+/** Indirect time is charged to an account up to this multiple of its measured time. */
 const INDIRECT_FACTOR = 3;
-/** The same for work in the background. */
+/** Work in the background is charged up to this multiple of the account's measured time. */
 const LATER_FACTOR = 15;
-/** The lines get at least this part of turns that other work makes long. */
+/** If other work makes turns long, the lines get at least this part of them. */
 const PART_OF_LONG_TURNS = 1 / 4;
-/** An account floods from this long after it has exceeded its share. */
+/** An account counts as flooding this long after it has exceeded its share. */
 const FLOOD_AFTER_MS = 500;
 /** A tenant counts as delayed by a turn that begins within this time after its request. */
 const PRESENT_MS = 10;
 /** The part of a turn that counts as no delay: about a millisecond, unless other work fills turns. */
 const FREE_SLICES = 7;
-/** Bounds what one long turn costs for the delay of others. */
+/** The most that one long turn is charged for delaying other tenants. */
 const DELAY_CHARGE_MS_MAX = 1000;
-/** Beside an account above its share, the others get longer slices, and pay for less indirect time. */
+/** While an account is above its share, the others get longer slices and pay for less indirect time. */
 const PREFERRED = { slices: 4, factorMax: 2 };
 /** While all tenants are above their share, nobody gains from short turns, which cost much time. */
 const SLICES_IF_ALL_ABOVE = 16;
@@ -52,12 +52,12 @@ export interface FairSharesParts {
   readonly clock: Pick<Clock, 'after' | 'endOfTurn' | 'monotonicMs'>;
   /** How much of the time all accounts may use together; 0: there are no shares. */
   readonly percent: () => number;
-  /** How many times a flood pays for the time by which it delays others. */
+  /** The factor by which a flooding account pays for the time that it delays others. */
   readonly delayFactor: () => number;
   readonly log?: SharedLog;
 }
 
-/** Only `FairShares` changes it. */
+/** Only `FairShares` changes an account. */
 export class TimeAccount {
   readonly shares: FairShares;
   readonly line = new Set<WaitingWork>();
@@ -86,13 +86,13 @@ export class TimeAccount {
 }
 
 export class FairShares {
-  /** For connections before their first allowed request, and for those that had only refused ones. */
+  /** The account for connections that have had no allowed request yet. */
   readonly newcomers: TimeAccount;
   readonly refused: TimeAccount;
   readonly tenants = new Map<string, TimeAccount>();
   activeCount = 0;
   readonly #parts: FairSharesParts;
-  /** Those with a debt or with waiting work, in the order of their turns. */
+  /** The accounts with a debt or with waiting work, in the order of their turns. */
   readonly #busy = new Set<TimeAccount>();
   #meanWeight = 1;
   /** The time and the end of the log when the running step began. */
@@ -107,7 +107,7 @@ export class FairShares {
   #aboveCount = 0;
   #activeAboveCount = 0;
   #sliceMs = SLICE_MS;
-  /** The last step of a tenant within its share. */
+  /** The time of the last step of a tenant that is within its share. */
   #modestStepMs = -Infinity;
   #served: TimeAccount | undefined;
   #leftMs = 0;
@@ -125,7 +125,7 @@ export class FairShares {
     return this.activeCount > 1;
   }
 
-  /** The account of a tenant that has work now. Users without a tenant have one together. */
+  /** Returns the account of a tenant that has work now. Users without a tenant share one account. */
   activate(tenant: { readonly name: string; readonly weight: number } | undefined): TimeAccount {
     const name = tenant?.name ?? '';
     let account = this.tenants.get(name);
@@ -143,7 +143,7 @@ export class FairShares {
     return account;
   }
 
-  /** Call it before a series of steps. False: they must `wait`. */
+  /** Call it before a series of steps. If it returns false, the steps must `wait`. */
   begin(account: TimeAccount, nowMs: number): boolean {
     this.#setTime(nowMs);
     this.#logEnd = this.#parts.log?.end() ?? 0;
@@ -180,7 +180,7 @@ export class FairShares {
     this.#enter(account);
   }
 
-  /** Runs a single step in the line of its account. It must not throw. `extraMs` is charged too. */
+  /** Runs a single step, which must not throw, in the line of its account. `extraMs` is charged too. */
   run(account: TimeAccount, step: () => void, extraMs = 0): void {
     const readOn = (): void => {
       this.begin(account, this.#parts.clock.monotonicMs());
@@ -258,7 +258,7 @@ export class FairShares {
     this.#serveLines();
   };
 
-  /** Also divides what steps have caused, such as writes and answers. Returns all time beside steps. */
+  /** Also charges indirect time, such as writes and answers. Returns the time spent outside steps. */
   #chargeTurn(elapsedMs: number): number {
     let stepsMs = 0;
     for (const { turnMs } of this.#busy) stepsMs += turnMs;
@@ -281,7 +281,7 @@ export class FairShares {
     return otherMs;
   }
 
-  /** New connections are exempt, because they may be anybody's. */
+  /** New connections are exempt, because they may belong to any tenant. */
   #chargeDelay(account: TimeAccount, ms: number): void {
     const delayMs = ms - this.#sliceMs * FREE_SLICES;
     if (delayMs <= 0 || this.#nowMs < account.floodsFromMs || account === this.newcomers) return;

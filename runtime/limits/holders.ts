@@ -1,11 +1,11 @@
 /** Finds one of the largest holders of memory, in a time that does not grow with their number. */
 
-/** So many are compared. Only sizes that are small for the whole memory have more holders. */
+/** The most holders that are compared. A size class has more only if its sizes are small. */
 const COMPARED_MAX = 64;
 
 export class Holders<T> {
   readonly #sizeOf: (holder: T) => number;
-  /** By powers of two, the largest first. */
+  /** The holders by size class, in powers of two, the largest first. */
   readonly #classes = Array.from({ length: 33 }, () => new Set<T>());
   readonly #classOf = new Map<T, Set<T>>();
 
@@ -27,7 +27,7 @@ export class Holders<T> {
     this.#classOf.delete(holder);
   }
 
-  /** At least half as large as the largest. `asker` itself if none of those compared is larger. */
+  /** A holder at least half as large as the largest, or `asker` if no compared holder is larger. */
   largest(asker: T): T {
     let [found, left] = [asker, COMPARED_MAX];
     for (const holder of this.#classes.find(({ size }) => size > 0) ?? []) {

@@ -1,14 +1,14 @@
-/** Items that wait in lanes. The lanes take turns, so that a crowded one does not delay the others. */
+/** Items that wait in lanes. The lanes take turns, so that a crowded lane does not delay the others. */
 
 export class Lanes<Lane, T> {
-  /** The lane whose turn is next comes first. None is empty. */
+  /** The lane whose turn is next comes first. No lane is empty. */
   readonly #lanes = new Map<Lane, Set<T>>();
 
   get isEmpty(): boolean {
     return this.#lanes.size === 0;
   }
 
-  /** The lane whose turn is next. Some item must wait. */
+  /** The lane whose turn is next. Read it only if an item is waiting. */
   get next(): Lane {
     return this.#lanes.keys().next().value as Lane;
   }
@@ -27,7 +27,7 @@ export class Lanes<Lane, T> {
     if (items?.delete(item) === true && items.size === 0) this.#lanes.delete(lane);
   }
 
-  /** Removes the oldest item of a lane that has some, and moves the lane to the end. */
+  /** Removes the oldest item of a lane, which must not be empty, and moves the lane to the end. */
   take(lane: Lane): T {
     const items = this.#lanes.get(lane) as Set<T>;
     const item = items.values().next().value as T;

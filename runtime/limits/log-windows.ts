@@ -1,10 +1,10 @@
 /**
- * Bounds how far one writer is ahead of what follows a log, such as the disk or the replicas. All
- * writers wait in the order of the log, so one with many waiting bytes would delay the others. A writer
- * that has filled a window goes on when the window before it has been passed.
+ * Bounds how far one writer is ahead of the followers of a log, such as the disk or the replicas. All
+ * writers wait in log order, so a writer with many waiting bytes would delay the others. A writer that
+ * has filled a window goes on when the followers have passed its previous window.
  */
 
-/** What does not move for this long has failed, or the log was cut. */
+/** If the followers do not move for this long, they have failed, or the log was cut. */
 export const WINDOW_WAIT_MS_MAX = 1000;
 
 export interface SharedLog {

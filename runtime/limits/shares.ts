@@ -1,4 +1,4 @@
-/** One bound for the memory that a server keeps on behalf of its clients, and who uses the most. */
+/** One bound for the memory that a server keeps for its clients. Finds the client that uses the most. */
 import { Holders } from './holders.ts';
 
 export class Shares<Owner> {
@@ -15,7 +15,7 @@ export class Shares<Owner> {
     return this.#bytes.get(owner) ?? 0;
   }
 
-  /** 0 forgets the owner. */
+  /** With 0 bytes, the owner is forgotten. */
   set(owner: Owner, bytes: number): void {
     this.#totalBytes += bytes - this.bytesOf(owner);
     if (bytes === 0) {
@@ -33,7 +33,7 @@ export class Shares<Owner> {
 
   /**
    * An owner with one of the largest shares, if the total is above the bound. Among owners with about
-   * equal shares that is `newcomer`, so that a full server keeps the clients that it has.
+   * equal shares it chooses `newcomer`, so that a full server keeps its present clients.
    */
   findOffender(newcomer: Owner): Owner | undefined {
     if (this.#totalBytes <= this.bytesMax) return undefined;

@@ -13,7 +13,7 @@ const HOLD_MS = { min: 10, max: 100 };
 const LARGE_READ_BYTES = 32_768;
 
 export interface Holdable {
-  /** Stops and starts reading, whatever its owner wants. */
+  /** Stops and starts reading, independently of the owner's `pause` and `resume`. */
   hold(isHeld: boolean): void;
 }
 
@@ -25,7 +25,7 @@ export interface TurnClock {
 export class AcceptTurns {
   readonly #clock: TurnClock;
   readonly #held: Holdable[] = [];
-  /** `serving`: a turn in which all may be read once. `accepting`: the short turns after it. */
+  /** `serving`: a turn in which each connection may be read once. `accepting`: the short turns after it. */
   #state: 'idle' | 'watching' | 'serving' | 'accepting' = 'idle';
   #hasAccepted = false;
   #turnStartMs = 0;

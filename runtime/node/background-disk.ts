@@ -1,6 +1,6 @@
 /**
- * Background work on the real disk. A few files go through the thread pool, which needs no memory
- * of its own. Many go to a thread, which needs a fifth of the CPU time for each (ADR 33).
+ * Background work on the real disk. A few files go through the thread pool, which needs no extra
+ * memory. Many files go to a thread, which needs a fifth of the CPU time per file (ADR 33).
  */
 import type {
   BackgroundDisk,
@@ -14,7 +14,7 @@ import { DiskThread } from './disk-thread.ts';
 import { FileSystemSync } from './file-system-sync.ts';
 import { loadInPool, PoolWrites, syncInPool } from './pool-work.ts';
 
-/** A call with this many files starts the thread. While it runs, it takes all calls. */
+/** A call with this many files starts the thread. While the thread runs, it takes all calls. */
 const THREAD_FILES_MIN = 128;
 /** From this many paths on, one sync of the file system takes less CPU time than a sync of each. */
 const FILE_SYSTEM_PATHS_MIN = 1024;

@@ -7,9 +7,7 @@
  */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
 
-/**
- * A larger buffer gains nothing. One is enough, because its data is consumed within the callback.
- */
+/** A larger buffer gains nothing. One buffer is enough, because the callback consumes its data. */
 const BUFFER_BYTES = 256 * 1024;
 const buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 

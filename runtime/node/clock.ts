@@ -1,7 +1,7 @@
 /** The real clock. One `setImmediate` serves all end-of-turn callbacks of a turn. */
 import type { Clock, Timer } from '../clock.ts';
 
-/** The longest delay of `setTimeout`. With a longer one it runs at once. */
+/** The longest delay of `setTimeout`. A timer with a longer delay runs at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export function nodeClock(): Clock {

@@ -14,7 +14,7 @@ const VERSIONS = [
   },
 ];
 
-/** The lowest limit of its cgroup and all above it, among which a container may see only the root. */
+/** The lowest limit of the process's cgroup and its parents. A container may see only the root. */
 export function countCores(read = readIfPresent, unlimited = availableParallelism()): number {
   const own = read('/proc/self/cgroup');
   let cores = unlimited;

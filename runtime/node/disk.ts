@@ -77,13 +77,13 @@ export const nodeDisk: Disk = {
 const WASM_PAGE_BYTES = 65_536;
 declare const WebAssembly: { Memory: new (pages: object) => { readonly buffer: ArrayBuffer } };
 
-/** Node has no other memory that begins at a page boundary. */
+/** WebAssembly memory is the only memory in Node that begins at a page boundary. */
 function allocate(bytes: number): Buffer {
   const pages = bytes / WASM_PAGE_BYTES;
   try {
     return Buffer.from(new WebAssembly.Memory({ initial: pages, maximum: pages }).buffer);
   } catch {
-    // It reserves gigabytes of addresses, which a limit may forbid.
+    // WebAssembly memory reserves gigabytes of addresses, which a limit may forbid.
     return Buffer.allocUnsafeSlow(bytes);
   }
 }
@@ -121,7 +121,7 @@ function space(folder: string): DiskSpace {
 
 type BlockCounts = Pick<StatsFs, 'blocks' | 'bfree' | 'bavail' | 'bsize'>;
 
-/** `bfree` has the blocks that are reserved for root, `bavail` has not. */
+/** `bfree` includes the blocks that are reserved for root, and `bavail` does not. */
 export function spaceOf({ blocks, bfree, bavail, bsize }: BlockCounts): DiskSpace {
   return { totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize };
 }

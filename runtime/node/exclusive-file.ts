@@ -24,7 +24,7 @@ export function lockFile(path: string): Release | undefined {
   return undefined;
 }
 
-/** What is used of `node:sqlite`, which the types of Node 20 lack. */
+/** The used part of `node:sqlite`. The types of Node 20 lack this module. */
 interface Sqlite {
   readonly DatabaseSync: new (
     path: string,

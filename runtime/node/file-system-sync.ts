@@ -14,9 +14,9 @@ import { diskError } from './disk-errors.ts';
 import type { SyncFailure } from './pool-work.ts';
 import { startThread } from './threads.ts';
 
-/** On others, such as FUSE, the call may succeed and do nothing. */
+/** On other file systems, such as FUSE, the call may succeed and do nothing. */
 const FILE_SYSTEMS = { ext4: 0xef53, xfs: 0x5846_5342, btrfs: 0x9123_683e };
-/** Linux before 5.8 reports no errors, and before 5.17 not those of the file system's journal. */
+/** Linux before 5.8 reports no errors, and before 5.17 no errors of the file system's journal. */
 const KERNEL_MIN = { major: 5, minor: 17 };
 /** A message to the thread has at most this many paths, because it is copied in one step. */
 const MESSAGE_PATHS = 2048;

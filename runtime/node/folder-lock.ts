@@ -65,7 +65,7 @@ function lockNow(folder: string, place = folder): FolderLock {
   try {
     writeFileSync(join(place, HOLDER), `process ${process.pid} on ${hostname()}`);
   } catch {
-    // The disk may be full. The lock holds without this name.
+    // The disk may be full. The lock works without the holder's name.
   }
   return { release };
 }

@@ -10,7 +10,7 @@ import type { LookupAddress } from 'node:dns';
 
 /** Less than the shortest timeout for a connection, and more than a healthy DNS server takes. */
 const SLOW_MS = 250;
-/** One more replaces the name that was used longest ago. */
+/** Beyond this limit, a new name replaces the least recently used name. */
 const NAMES_MAX = 4096;
 
 type Addresses = readonly LookupAddress[];

@@ -12,8 +12,8 @@ export function findLockHolder(path: string): number | undefined {
 }
 
 /**
- * Whether a file is locked by `flock`. Its line names the process that took the lock, which may have
- * ended and left the open file to another.
+ * Whether a file is locked by `flock`. The table names the process that took the lock, but that process
+ * may have ended and left the open file to another process.
  */
 export function isFlocked(path: string): boolean {
   const file = statSync(path, { throwIfNoEntry: false });

@@ -24,13 +24,13 @@ import { HostLookups } from './host-lookups.ts';
 import { networkError } from './network-errors.ts';
 import { SocketConnection } from './socket-connection.ts';
 
-/** Connections the kernel completes before we accept them: a reconnect of many clients at once. */
+/** The connections that the kernel completes before we accept them, as when many clients reconnect. */
 const BACKLOG = 1024;
 
-/** At most one warning of this kind in so long. */
+/** The least time between two warnings of this kind. */
 const WARNING_MS = 10_000;
 
-/** Shared by all runtimes of a thread, as the threads that run the lookups are. */
+/** Shared by all runtimes of a thread, because they also share the threads that run the lookups. */
 const lookups = new HostLookups(
   (host) =>
     new Promise((resolve, reject) => {

@@ -24,7 +24,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
   return nodeRuntimeWith(typeof options.log === 'object' ? options.log : nodeLog(options.log));
 }
 
-/** A bundle that uses only this one needs no library for logs. */
+/** A bundle that uses only this function needs no logging library. */
 export function nodeRuntimeWith(log: Log): Runtime {
   return {
     clock: nodeClock(),

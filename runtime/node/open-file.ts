@@ -38,18 +38,18 @@ export function openFile(path: string, mode: keyof typeof FLAGS, replaced?: stri
   return new NodeFile(path, descriptor);
 }
 
-/** Leaves alone what is meant for all: devices, and folders such as `/tmp`. */
+/** Does not change paths that are meant for all users: devices, and folders such as `/tmp`. */
 export function makePrivate(path: string): void {
   try {
     const found = statSync(path);
     const isOwn = (found.isFile() || found.isDirectory()) && (found.mode & RIGHTS.sticky) === 0;
     if (isOwn) chmodSync(path, found.mode & ~RIGHTS.ofOthers);
   } catch {
-    // It is missing, or has another owner, or its file system knows no rights.
+    // The path is missing, or has another owner, or its file system has no access rights.
   }
 }
 
-/** Removes a leftover at `path` that has more rights, because opening it would keep them. */
+/** Removes a leftover file at `path` that has more rights, because opening it would keep the rights. */
 function rightsToReplace(path: string, replaced: string): number {
   const [old, leftover] = [replaced, path].map((one) => statSync(one, { throwIfNoEntry: false }));
   const rights = RIGHTS.ofOwner | ((old?.mode ?? RIGHTS.usual) & RIGHTS.usual);

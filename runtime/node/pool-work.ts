@@ -26,7 +26,7 @@ const CREATION_MS = 20;
 /** A creation that has not happened after this time has failed. */
 const CREATION_MS_MAX = 10_000;
 
-/** All reads share it, because their result is not used. */
+/** All reads share this buffer, because their result is not used. */
 let scratch: Buffer | undefined;
 
 interface Creation {

@@ -19,7 +19,7 @@ export function nodeSecondThread(program: URL): SecondThread | undefined {
         worker = new threads.Worker(program, { execArgv: [], resourceLimits, workerData });
         worker.on('error', onFailed).unref();
       } catch (error) {
-        // The process may have no more threads.
+        // The process may have reached its limit of threads.
         setImmediate(onFailed, error);
       }
       return { stop: () => void worker?.terminate() };

@@ -43,7 +43,7 @@ function explainerFor(remote: Address): (error: Error) => Error {
   return (error) => networkError(`go on talking to ${formatAddress(remote)}`, error);
 }
 
-/** A connection that lingers does not keep the process. */
+/** A lingering connection does not keep the process alive. */
 function after(delayMs: number, run: () => void): Timer {
   const timeout = setTimeout(run, delayMs).unref();
   return { cancel: () => clearTimeout(timeout) };

@@ -4,7 +4,7 @@ import type { MessagePort, Worker } from 'node:worker_threads';
 /** Must use nothing from outside of its own text, except globals. */
 export type ThreadMain<Data> = (port: MessagePort, data: Data) => void;
 
-/** Undefined if the process may have no more threads. */
+/** Returns undefined if the process cannot start another thread. */
 export function startThread<Data>(main: ThreadMain<Data>, data: Data): Worker | undefined {
   const threads = process.getBuiltinModule('node:worker_threads');
   const source = `const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');

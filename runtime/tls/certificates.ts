@@ -23,13 +23,13 @@ const PEM_MARK = /-----(?:BEGIN |END |B[EGIN]*$)/;
 /** For clients that want TLS and accept any certificate. */
 const SELF_SIGNED = { commonName: 'localhost', names: ['localhost'], validDays: 3650 };
 
-/** Paths of PEM files; those that are empty or absent are not used. */
+/** Paths of PEM files. Empty or absent paths are not used. */
 export interface PemFiles extends TlsChoice {
   /** The own certificate, followed by its intermediate certificates. */
   readonly certificate?: string;
   readonly key?: string;
   readonly keyPassword?: string;
-  /** Authorities whose certificates are trusted; those of the system when absent. */
+  /** The trusted authorities; by default those of the system. */
   readonly trusted?: string;
   /** Uses a self-signed certificate, which is made in memory when it is first needed. */
   readonly isSelfSigned?: boolean;
@@ -49,8 +49,8 @@ export class Certificates {
   #selfSigned: KeyPair | undefined;
 
   /**
-   * With `trustedText`, `files.trusted` only names it. Throws a `TlsError` that says which file is
-   * wrong, and how.
+   * With `trustedText`, `files.trusted` is only the name of that text. Throws a `TlsError` that says
+   * which file is wrong, and how.
    */
   constructor(
     runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>,
@@ -72,7 +72,7 @@ export class Certificates {
     return this.#context;
   }
 
-  /** All names that its own certificate has had. Other servers may still use an earlier one. */
+  /** All names that this server's certificate has had. Other servers may still use an earlier name. */
   get ownNames(): ReadonlySet<string> {
     this.#reloadIfDue();
     return this.#ownNames;
@@ -137,11 +137,11 @@ export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair
       ...(files.certificate && { cert: certificate, key }),
       ...contextOptionsOf(files),
       ...(files.trusted && { ca: trusted }),
-      // Without it, clients with a certificate could not resume a session by ticket.
+      // Without this context, clients with a certificate could not resume a session by ticket.
       sessionIdContext: 'gantry',
     });
   } catch (cause) {
-    // The first certificate of each file is good, so this is about a later one.
+    // The first certificate of each file is valid, so the error is in a later certificate.
     const names = [files.certificate, files.trusted].filter(Boolean).join(' or ');
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new TlsError(`Cannot use TLS: expected whole certificates in ${names}: ${reason}`, {

@@ -10,7 +10,7 @@ const PROGRAM = `
 const key = require('node:crypto').createPrivateKey(JSON.parse(fs.readFileSync(0, 'utf8')));
 process.stdout.write(key.export({ type: 'pkcs8', format: 'pem' }));`;
 
-/** Each port of a server opens the same keys. It is emptied when it is full. */
+/** A cache, because each port of a server opens the same keys. It is emptied when it is full. */
 const opened = new Map<string, KeyObject>();
 const OPENED_MAX = 4;
 

@@ -1,7 +1,7 @@
 /** The versions and cipher suites of TLS, by the standard names that Java uses. */
 import type { SecureContextOptions } from 'node:tls';
 
-/** Names with commas. An empty or absent list leaves the choice to Node. */
+/** Names separated by commas. An empty or absent list leaves the choice to Node. */
 export interface TlsChoice {
   readonly protocols?: string | undefined;
   readonly ciphers?: string | undefined;
@@ -27,7 +27,7 @@ export const TLS_CIPHERS: readonly string[] = [
   ...[...AES, 'AES_256_CBC_SHA256'].map((rest) => `TLS_RSA_WITH_${rest}`),
 ];
 
-/** A version needs one of its own cipher suites. Node would use its defaults for one that has none. */
+/** A version is used only with one of its cipher suites. Otherwise Node would use its default suites. */
 export function tlsVersionsOf({ protocols, ciphers }: TlsChoice): (typeof TLS_VERSIONS)[number][] {
   const versionOf = (cipher: string) => (cipher.includes('_WITH_') ? 'TLSv1.2' : 'TLSv1.3');
   return TLS_VERSIONS.filter(

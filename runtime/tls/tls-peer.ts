@@ -10,7 +10,7 @@ export interface TlsPeer {
 
 export const UNNAMED_PEER: TlsPeer = { names: [], endMs: Number.POSITIVE_INFINITY };
 
-/** So long before its certificate expires, a client is asked to connect again, with its next one. */
+/** This long before its certificate expires, a client is asked to reconnect with its next certificate. */
 export const RECONNECT_BEFORE_MS = 120_000;
 
 /**

@@ -11,7 +11,7 @@ export interface Budget {
 
 export class ByteQueue {
   buffer = NO_BYTES;
-  /** The reader moves it. */
+  /** The reader advances this position. */
   start = 0;
   end = 0;
   readonly #budget: Budget;
@@ -24,10 +24,7 @@ export class ByteQueue {
     return this.end - this.start;
   }
 
-  /**
-   * False: the budget is used up, and nothing was added. The buffer does not grow beyond
-   * `finalBytes`.
-   */
+  /** Returns false and adds nothing if the budget is used up. The buffer grows at most to `finalBytes`. */
   append(source: Buffer, start: number, end: number, finalBytes = Infinity): boolean {
     if (this.end + end - start > this.buffer.length) {
       const size = Math.min(2 * this.length + end - start, finalBytes);

@@ -10,7 +10,7 @@ export const TURN_CALLS = 256;
 export const OWN_CALLS = 16;
 /** This much of a large request counts like a call. */
 export const CALL_BYTES = 8192;
-/** A waiting connection keeps the rest of one read. Beyond this many, reads are served whole. */
+/** Each waiting connection keeps the rest of a read. With this many waiting, reads are served whole. */
 const WAITING_MAX = 128;
 
 export interface Waiting {

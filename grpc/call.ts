@@ -21,8 +21,8 @@ export interface Method {
   /** The headers of a call have arrived. */
   onOpen?(call: Call): void;
   /**
-   * A whole message, uncompressed. If it fits into a frame of 16 KiB, its bytes are valid only until
-   * this returns. A larger one is never overwritten.
+   * A whole message, uncompressed. If it fits into a frame of 16 KiB, its bytes are valid only during
+   * this call. A larger message is never overwritten.
    */
   onMessage(call: Call, buffer: Buffer, start: number, end: number): void;
   /** The client has ended its stream of messages. Without this function, the call ends with OK. */
@@ -30,9 +30,9 @@ export interface Method {
 }
 
 export interface Call {
-  /** The client, or the address that a PROXY header gives for it. */
+  /** The address of the client, from its PROXY header if there is one. */
   readonly remote: Address;
-  /** The same object for all calls of a connection. Its account pays for their input. */
+  /** The same object for all calls of a connection. Its account pays for the input of these calls. */
   readonly connection: {
     readonly closed: boolean;
     readonly remote: Address;

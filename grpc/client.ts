@@ -34,10 +34,10 @@ import { HeaderNames } from './header-names.ts';
 import { encodeField } from './response-headers.ts';
 import { encodeSetting, readSettings } from './settings.ts';
 
-/** Below half of the default window, which is all that a stream gets. */
+/** Below half of the default window. A stream gets no more than that window. */
 const RESPONSE_BYTES_MAX = 30_000;
 const INPUT_BYTES_MAX = 256 * 1024;
-/** Room for answers to pings. With more left over from earlier calls, the server does not read. */
+/** Room for answers to pings. More unsent bytes from earlier calls mean that the server does not read. */
 const UNSENT_BYTES_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 const TABLE_SIZE_ZERO = 0x20;
@@ -52,7 +52,7 @@ export interface Request {
   readonly path: string;
   /** Names in lower case and values in ASCII; at most 8 KiB together. */
   readonly metadata: readonly (readonly [string, string])[];
-  /** It is lent until the call has ended. Copies of large requests would cause full collections. */
+  /** The buffer is lent until the call has ended. Copies would cause full garbage collections. */
   readonly message: Buffer;
   readonly timeoutMs: number;
 }
@@ -61,7 +61,7 @@ export interface Response {
   /** A gRPC status; `UNKNOWN` if the answer has none. */
   readonly status: number;
   readonly statusMessage: string;
-  /** Empty if there is none, or if it is compressed. */
+  /** Empty if the answer has no message, or if the message is compressed. */
   readonly message: Buffer;
 }
 
@@ -78,12 +78,12 @@ export class GrpcClient {
     this.#options = options;
   }
 
-  /** Resolves at once if it has a connection. Rejects with a `NetworkError`. */
+  /** Resolves at once if the client is connected. Rejects with a `NetworkError`. */
   async connect(timeoutMs: number): Promise<void> {
     await this.#requireLink(timeoutMs);
   }
 
-  /** Rejects with a `NetworkError`. The server may have taken the request all the same. */
+  /** Rejects with a `NetworkError`. The server may still have taken the request. */
   async call({ path, metadata, message, timeoutMs }: Request): Promise<Response> {
     const { clock } = this.#runtime;
     const { address, scheme } = this.#options;
@@ -103,7 +103,7 @@ export class GrpcClient {
       ['grpc-timeout', `${leftMs}m`],
       ...metadata,
     ];
-    // It uses no dynamic table, and says so, whatever size the server allows.
+    // The client announces that it uses no dynamic table, whatever size the server allows.
     const block = [TABLE_SIZE_ZERO, ...fields.flatMap((field) => encodeField(...field))];
     try {
       return await link.call(Buffer.from(block), message);
@@ -112,7 +112,7 @@ export class GrpcClient {
     }
   }
 
-  /** A running call is rejected, and so is each later one. */
+  /** A running call and all later calls are rejected. */
   close(): void {
     this.#isClosed = true;
     this.#link?.end(closed());
@@ -314,7 +314,7 @@ class Link implements ConnectionEvents {
   }
 }
 
-/** A text that is not encoded as it should be is taken as it is. */
+/** A text with invalid escapes is returned unchanged. */
 function decodePercent(text: string): string {
   const bytes = text.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) =>
     String.fromCodePoint(Number.parseInt(hex, 16)),

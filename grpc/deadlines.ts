@@ -1,6 +1,6 @@
 /**
- * Ends the calls of one connection whose `grpc-timeout` has passed. One timer serves them all, so
- * a call that ends in time costs none.
+ * Ends the calls of one connection whose `grpc-timeout` has passed. One timer serves all calls, so a
+ * call that ends in time needs no timer of its own.
  */
 import type { Clock, Timer } from '../runtime/mod.ts';
 import { GRPC_STATUS } from './call.ts';

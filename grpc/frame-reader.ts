@@ -38,7 +38,7 @@ export interface FrameSink {
 
 const PRIORITY_BYTES = 5;
 
-/** By frame type. `hasStream` is undefined where both are allowed. */
+/** By frame type. `hasStream` is undefined if the frame is allowed with and without a stream. */
 const FORMS = [
   { name: 'DATA', hasStream: true, bytesMin: 0, isFixed: false },
   { name: 'HEADERS', hasStream: true, bytesMin: 0, isFixed: false },

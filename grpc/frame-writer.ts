@@ -62,7 +62,7 @@ export class FrameWriter implements Holder {
     return this.#end + this.#lentBytes;
   }
 
-  /** Whether `bytes` of a message fit. It may write the earlier frames for that. */
+  /** Whether `bytes` of a message fit. It may write the earlier frames to make room. */
   makeRoom(bytes: number): boolean {
     if (this.#end + bytes <= WRITE_BYTES) return true;
     if (bytes > WRITE_BYTES || this.#lentBytes > 0 || this.#earlyWrites === EARLY_WRITES_MAX) {
@@ -188,7 +188,7 @@ export class FrameWriter implements Holder {
     this.#other = buffer;
   }
 
-  /** Returns a small buffer for reuse. A large one goes back to the shared buffers. */
+  /** Returns a small buffer for reuse. A large buffer goes back to the shared buffers. */
   #keep(buffer: Buffer): Buffer {
     if (buffer.length <= OWN_BUFFER_BYTES_MAX) return buffer;
     const free = this.#freeBuffers;

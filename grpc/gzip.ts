@@ -15,13 +15,13 @@ const CHUNK_BYTES_MIN = 1024;
 const SIZE_BYTES = 4;
 const MAGIC = 0x1f8b;
 
-/** The size that the end of a gzip file states. The true one can only be larger. */
+/** The size that the end of a gzip file states. The true size can only be equal or larger. */
 export function statedSizeOf(compressed: Buffer): number {
   const at = compressed.length - SIZE_BYTES;
   return at < 0 ? 0 : compressed.readUInt32LE(at);
 }
 
-/** Returns an error if the data is not gzip, or has got its turn by stating too small a size. */
+/** Returns an error if the data is not gzip, or has got an early turn by stating too small a size. */
 export function gunzip(compressed: Buffer, bytesMax: number): Buffer | 'too large' | Error {
   const statedBytes = statedSizeOf(compressed);
   if (statedBytes > bytesMax && compressed.readUInt16BE(0) === MAGIC) return 'too large';
@@ -41,7 +41,7 @@ export function gunzip(compressed: Buffer, bytesMax: number): Buffer | 'too larg
 export class GzipTurns {
   readonly #clock: Clock;
   readonly #serve: (stream: Stream) => number;
-  /** With their stated sizes. */
+  /** The waiting streams, with the stated sizes of their messages. */
   readonly #waiting = new Map<Stream, number>();
   #isScheduled = false;
 
@@ -51,7 +51,7 @@ export class GzipTurns {
     this.#serve = serve;
   }
 
-  /** False: too many wait, and the call has failed. */
+  /** Returns false and fails the call if too many streams wait. */
   add(stream: Stream, statedBytes: number): boolean {
     if (this.#waiting.size === WAITING_MAX) {
       const reason = `Cannot read the request now: ${WAITING_MAX} wait for decompression`;

@@ -18,14 +18,14 @@ import { decodeHuffman } from './huffman.ts';
 import { LiteralCache } from './literal-cache.ts';
 import { parseTimeoutMs } from './timeout.ts';
 
-/** Up to here, headers that are too large fail their call only, not the connection. */
+/** Up to this size, headers that are too large fail only their call, not the connection. */
 export const HEADER_BLOCK_BYTES_MAX = 4 * HEADER_LIST_BYTES_MAX;
 const scratch = Buffer.allocUnsafeSlow(Math.ceil((HEADER_BLOCK_BYTES_MAX * 8) / 5));
 
 export class HeaderDecoder {
   /** The values of the last block, by slot. If a name is repeated, the last value counts. */
   readonly values: HeaderValue[];
-  /** The names and values of its listed fields, in turns. Those beyond the size limit are missing. */
+  /** The names and values of the listed fields, alternating. Fields beyond the size limit are missing. */
   readonly listed: string[] = [];
   /** The size of the last block's fields. */
   listBytes = 0;

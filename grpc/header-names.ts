@@ -4,7 +4,7 @@
  */
 
 export const SLOT = {
-  /** Has no position, and is listed with its name. */
+  /** The header has no slot, and is listed with its name. */
   LISTED: -3,
   /** Not allowed in an HTTP/2 request. */
   FORBIDDEN: -2,

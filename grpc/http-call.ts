@@ -5,11 +5,11 @@ export interface RequestHead {
   readonly method: string;
   /** The path with its query. Each character stands for one byte, as in the headers. */
   readonly target: string;
-  /** By their names in lower case. It has at least those that the service has asked for. */
+  /** By name in lower case. Contains at least the headers that the service has asked for. */
   readonly headers: ReadonlyMap<string, string>;
 }
 
-/** Names are in lower case. Nothing is escaped, so no text of a client belongs here. */
+/** Names are in lower case. Nothing is escaped, so never put a client's text here. */
 export type ResponseHeaders = Readonly<Record<string, string>>;
 
 export interface HttpCall extends Omit<Call, 'metadata' | 'timeoutMs' | 'end'> {
@@ -24,7 +24,7 @@ export interface HttpCall extends Omit<Call, 'metadata' | 'timeoutMs' | 'end'> {
 export interface BodyReader {
   /** A longer body is refused, and not kept. */
   readonly bytesMax: number;
-  /** The whole body, which is never overwritten. It must not throw. */
+  /** Gets the whole body, which is never overwritten. This function must not throw. */
   onBody(body: Buffer): void;
 }
 
@@ -32,10 +32,10 @@ export interface BodyReader {
 export type RefusalStatus = 400 | 408 | 413 | 429 | 431;
 
 export interface HttpService {
-  /** The request headers that it reads, in lower case. A name that ends with `-` is a prefix. */
+  /** The request headers that the service reads, in lower case. A name that ends with `-` is a prefix. */
   readonly headerNames: readonly string[];
-  /** The head of a request has arrived. Undefined if the service has answered it. */
+  /** The head of a request has arrived. Returns undefined if the service has answered the request. */
   open(call: HttpCall): BodyReader | undefined;
-  /** Must answer the call. Its head is empty if the head could not be read. */
+  /** Must answer the call. The call's head is empty if it could not be read. */
   refuse(call: HttpCall, status: RefusalStatus, reason: string): void;
 }

@@ -1,6 +1,6 @@
 /**
- * A request of plain HTTP. It is a stream like that of a gRPC call, also with HTTP/1, so that the
- * same budgets and turns apply to both.
+ * A request of plain HTTP. It is a stream like a gRPC call, even with HTTP/1, so that the same budgets
+ * and turns apply to both.
  */
 import type { Method } from './call.ts';
 import type {
@@ -95,7 +95,7 @@ export class HttpStream extends Stream implements HttpCall {
     this.onCancel?.();
   }
 
-  /** The receiver does this only when it lacks the memory for the body. */
+  /** The receiver aborts this stream only when it lacks the memory for the body. */
   override abort(_status: number, message: string): void {
     this.refuse(429, message);
   }

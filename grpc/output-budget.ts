@@ -3,11 +3,11 @@ import { type Clock, findFirst } from '../runtime/mod.ts';
 import type { Budget } from './byte-queue.ts';
 
 export interface Holder {
-  /** Gives its memory back, and calls `forget`. */
+  /** Gives the holder's memory back, and calls `forget`. */
   evict(): void;
 }
 
-/** A holder that has sent nothing for this long loses its memory when another one needs it. */
+/** A holder that has sent nothing for this long loses its memory when another holder needs it. */
 const STALL_MS = 1000;
 
 export class OutputBudget implements Budget {
@@ -33,8 +33,9 @@ export class OutputBudget implements Budget {
   }
 
   /**
-   * Ends stalled holders until a response of this size may be queued. False if that is not enough.
-   * A larger one must leave more free, so that slow readers of large responses delay no smaller ones.
+   * Ends stalled holders until a response of this size may be queued. Returns false if that is not
+   * enough. Larger responses must leave more memory free, so that their slow readers do not delay
+   * smaller responses.
    */
   makeRoom(bytes: number): boolean {
     const neededBytes = Math.min(this.#totalBytes / 8 + 4 * bytes, this.#totalBytes / 2);
@@ -42,7 +43,7 @@ export class OutputBudget implements Budget {
     return true;
   }
 
-  /** Ends the holder that has stalled for the longest time. False if there is none but `needy`. */
+  /** Ends the holder that has stalled longest. Returns false if no holder but `needy` has stalled. */
   evictStalled(needy?: Holder): boolean {
     const [holder, progressMs = 0] = findFirst(this.#progressMs, ([one]) => one !== needy) ?? [];
     if (holder === undefined || this.#clock.monotonicMs() - progressMs < STALL_MS) return false;

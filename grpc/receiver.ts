@@ -26,7 +26,7 @@ export class Receiver {
   readonly #messageBytesMax: number;
   readonly #budget: Budget;
   readonly #gzipTurns: GzipTurns;
-  /** Its lanes are the sizes of messages, by powers of two. */
+  /** There is one lane for each message size, in powers of two. */
   readonly #largeTurns: DueWork<Stream>;
   readonly #onEvicted: (remote: Address) => void;
   /** Streams whose `request` may point into the current read. */
@@ -151,7 +151,7 @@ export class Receiver {
     return stop;
   }
 
-  /** Repeats `append` while larger messages can make room. False: the call has failed. */
+  /** Repeats `append` while larger messages can make room. Returns false if the call has failed. */
   #append(stream: Stream, append: () => boolean): boolean {
     while (!append()) {
       const largest = this.#holders.largest(stream);
@@ -164,7 +164,7 @@ export class Receiver {
     return true;
   }
 
-  /** False: the call has failed. */
+  /** Returns false if the call has failed. */
   #checkBody(stream: HttpStream, bytes: number): boolean {
     const bytesMax = this.#bodyBytesMaxOf(stream);
     if (bytes <= bytesMax) return true;
@@ -176,7 +176,7 @@ export class Receiver {
     return Math.min(reader?.bytesMax ?? 0, this.#messageBytesMax);
   }
 
-  /** False: the call has failed. */
+  /** Returns false if the call has failed. */
   #checkHead(stream: Stream, buffer: Buffer, at: number): boolean {
     const flag = buffer[at] ?? 0;
     const bytes = buffer.readUInt32BE(at + 1);
@@ -228,7 +228,7 @@ export class Receiver {
     stream.method.onMessage(stream, buffer, at + MESSAGE_HEAD_BYTES, end);
   }
 
-  /** Returns the size of the message, or the limit if there is none. */
+  /** Returns the size of the decompressed message, or the size limit after a failure. */
   #decompress(stream: Stream, compressed: Buffer): number {
     this.release(stream);
     const bytesMax = this.#messageBytesMax;

@@ -38,7 +38,7 @@ export function httpHeaders(status: number, headers: Readonly<Record<string, str
   return Buffer.from(block, 'latin1');
 }
 
-/** As `encodeField`, with a character for each byte. */
+/** Like `encodeField`, but returns a string with one character for each byte. */
 function literalOf(name: string, value: string): string {
   if (name.length >= 0x7f || value.length >= 0x7f) {
     return String.fromCharCode(...encodeField(name, value));

@@ -47,7 +47,7 @@ export class Sender {
     this.#writer.writeHeaders(stream.id, 0, block);
   }
 
-  /** False: the queues are full, and the stream must be reset. */
+  /** Returns false if the queues are full. The stream must then be reset. */
   sendMessage(stream: Stream, buffer: Buffer, start: number, end: number): boolean {
     if (!stream.hasSentHeaders) this.sendHeaders(stream);
     const bytes = MESSAGE_HEAD_BYTES + end - start;
@@ -99,7 +99,7 @@ export class Sender {
     if (this.#window > INT31_MAX) throw windowTooLarge();
   }
 
-  /** False: the window is now larger than the protocol allows. */
+  /** Returns false if the window is now larger than the protocol allows. */
   growStreamWindow(stream: Stream, bytes: number): boolean {
     stream.windowOffset += bytes;
     if (stream.output !== undefined) this.#waiting.add(stream);

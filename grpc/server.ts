@@ -48,13 +48,13 @@ export interface GrpcServerOptions {
   /** For a request message, before and after decompression. */
   readonly messageBytesMax: number;
   /**
-   * After this time, a connection without calls is drained, one that answers no PING is cut, and a
-   * call whose client stopped in the middle of a message is reset. 0: never.
+   * After this time, a connection without calls is drained, a connection that answers no PING is cut,
+   * and a call whose client stopped in the middle of a message is reset. 0: never.
    */
   readonly idleMs: number;
-  /** For the connections that have made a call. */
+  /** The limit for connections that have made a call. */
   readonly connectionsMax?: number;
-  /** The same if all have TLS. */
+  /** The limit if all connections have TLS. */
   readonly tlsConnectionsMax?: number;
   /** Called for each connection that is closed at that limit, and each call that fails for memory. */
   readonly onDropped?: (
@@ -120,19 +120,19 @@ export class GrpcServer {
       idleMs > 0 ? runtime.clock.every(idleMs / SWEEPS, () => this.#sweep()) : undefined;
   }
 
-  /** They are among `counts.connections`. */
+  /** These connections are included in `counts.connections`. */
   get http1Connections(): number {
     return [...this.#sessions].filter((session) => session instanceof Http1Session).length;
   }
 
-  /** The result must get all bytes of the connection, from the preface on. */
+  /** The returned callbacks must get all bytes of the connection, from the preface on. */
   accept(connection: Connection, remote: Address, tls?: TlsPeer): ConnectionEvents {
     const make = (owner: SessionOwner) =>
       new Session(this.#parts, connection, { remote, tls }, owner);
     return this.#add(connection, tls, make);
   }
 
-  /** The same for a connection that begins with a request of HTTP/1. */
+  /** Like `accept`, for a connection that begins with a request of HTTP/1. */
   acceptHttp1(connection: Connection, remote: Address, tls?: TlsPeer): ConnectionEvents {
     const parts = this.#http1Parts;
     assert(parts !== undefined, 'a service for plain HTTP');
@@ -141,7 +141,7 @@ export class GrpcServer {
     return this.#add(connection, tls, make);
   }
 
-  /** Asks all clients to leave. Open calls go on, and a connection closes after its last one. */
+  /** Asks all clients to leave. Open calls go on, and a connection closes after its last call. */
   drain(): void {
     this.#isDraining = true;
     for (const session of this.#sessions) session.drain();

@@ -49,7 +49,7 @@ export class Stream implements Call {
   hasSentHeaders = false;
   /** The send window minus the peer's initial window size, which may change at any time. */
   windowOffset = 0;
-  /** What flow control holds back, and the trailers that follow it. */
+  /** The output that flow control holds back, and the trailers that follow it. */
   output: ByteQueue | undefined;
   trailers: Buffer | undefined;
 

@@ -176,7 +176,7 @@ export class Streams implements HttpOwner {
     }
   }
 
-  /** All calls are closed first, so that no `onCancel` can write to another one. */
+  /** All calls are closed first, so that no `onCancel` can write to another call. */
   cancelAll(): void {
     this.closed = true;
     this.#deadlines.stop();

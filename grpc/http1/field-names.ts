@@ -1,8 +1,8 @@
 /** The headers of HTTP/1 that a server reads. A name is compared in place, so no string is made for it. */
 
-/** Those that the connection itself needs. */
+/** The headers that the connection itself needs. */
 const OWN_NAMES = ['host', 'connection', 'content-length', 'transfer-encoding', 'expect'];
-/** Makes a capital letter small. Of the other characters of names, it changes only `^` and `_`. */
+/** This bit makes a letter lower case. Of the other characters in names, it changes only `^` and `_`. */
 const SMALL = 0x20;
 
 export class FieldNames {
@@ -15,7 +15,7 @@ export class FieldNames {
     for (const name of [...OWN_NAMES, ...wanted]) (this.#byLength[name.length] ??= []).push(name);
   }
 
-  /** The valid name in this part of `text` in lower case, if it is wanted. */
+  /** Returns the valid name in this part of `text` in lower case, or undefined if it is not wanted. */
   find(text: string, start: number, end: number): string | undefined {
     const names = this.#byLength[end - start];
     if (names !== undefined) for (const name of names) if (isAt(name, text, start)) return name;

@@ -53,7 +53,7 @@ export class RequestReader {
   readonly #sink: RequestSink;
   readonly #names: FieldNames;
   #state: State = 'head';
-  /** What is left of the body or the chunk, or what the trailers may still take. */
+  /** The remaining bytes of the body or the chunk, or the remaining room for the trailers. */
   #leftBytes = 0;
 
   constructor(sink: RequestSink, names: FieldNames) {

@@ -69,7 +69,7 @@ export class ResponseWriter {
     this.#stream = stream;
   }
 
-  /** False: the budget is used up, and the connection must end. */
+  /** Returns false if the budget is used up. The connection must then end. */
   write(stream: Stream, body: Buffer): boolean {
     const head = this.#head;
     const isChunked = this.#framing === 'chunks';
@@ -94,7 +94,7 @@ export class ResponseWriter {
     return true;
   }
 
-  /** Tells a client that waits with its body to send it. */
+  /** Sends `100 Continue` to a client that waits for it before sending its body. */
   invite(): void {
     this.#send(Buffer.from('HTTP/1.1 100 Continue\r\n\r\n'));
   }

@@ -70,7 +70,7 @@ export class Http1Session
   /** A short body that came in one piece. It is passed on within the same read, and needs no budget. */
   #shortBody: Buffer | undefined;
   #isVersion10 = false;
-  /** The connection ends after the response to this request, or to the next if there is none. */
+  /** The connection ends after the response to the current request, or else to the next request. */
   #isLast = false;
   #hasCalled = false;
   #hasLostInput = false;
@@ -104,7 +104,7 @@ export class Http1Session
     if (this.unread === undefined) {
       const taken = this.#read(bytes);
       if (taken < bytes.length) this.#keep(bytes.subarray(taken));
-      // The request may have been answered before the input after it was kept.
+      // The request may have been answered before the following input was stored.
       if (taken > 0 && this.#stream === undefined) this.#planNext();
     } else {
       this.#keep(bytes);

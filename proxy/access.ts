@@ -37,7 +37,7 @@ import type { ProxyMeter } from './metrics.ts';
 import { signedTimeCheck } from './sign-in/signed-time.ts';
 import { WaitingChecks } from './sign-in/waiting-checks.ts';
 
-/** They follow the client id in the metadata of a call. */
+/** These names follow the client id in the metadata of a call. */
 export const ACCESS_METADATA_NAMES = ['authorization', 'x-mq-date-time', 'x-mq-session-token'];
 
 interface Named {
@@ -47,11 +47,11 @@ interface Named {
 /** What a call shows to sign in. */
 export interface Shown extends Pick<Claim, 'userName' | 'token' | 'isSignedWith' | 'whyOld'> {
   readonly clientId: string;
-  /** Why it is refused without a check. */
+  /** Why the call is refused without a check. */
   readonly whyRefused?: string | undefined;
-  /** The status for a user that lacks a right, and for a proof that is not checked after guesses. */
+  /** The status for a missing right, and for a proof that is not checked because of earlier guesses. */
   readonly codes: { readonly denied: CodeName; readonly unchecked: CodeName };
-  /** The size of its request. */
+  /** The size of the call's request. */
   readonly bytes: number;
 }
 
@@ -121,7 +121,7 @@ export class ProxyAccess {
   readonly #clock: Clock;
   readonly #waiting: WaitingChecks;
   readonly #whyOld: ReturnType<typeof signedTimeCheck>;
-  /** By client id: its other calls show its next token, while a stream keeps its first metadata. */
+  /** By client id, because a stream keeps its first metadata, and only other calls show a new token. */
   readonly #expiry: Expiry<string, Call>;
   readonly #streams = new WeakMap<Call, { readonly openedMs: number; signedInMs?: number }>();
   readonly #config: ProxyConfig;
@@ -156,7 +156,7 @@ export class ProxyAccess {
     });
   }
 
-  /** Its first message may come much later. */
+  /** Notes when the stream was opened, because its first message may come much later. */
   noteStream(call: Call): void {
     this.#streams.set(call, { openedMs: this.#clock.wallMs() });
   }
@@ -182,7 +182,7 @@ export class ProxyAccess {
     });
   }
 
-  /** Like `checkCall`, for a call that signs in by something else than gRPC metadata. */
+  /** Like `checkCall`, for a call that does not sign in by gRPC metadata. */
   checkShown<N extends CallName>(
     name: N,
     request: Request<N>,
@@ -279,7 +279,7 @@ export class ProxyAccess {
     return user instanceof Promise && this.#config.accessLogOnly ? user.catch(ignoreFailure) : user;
   }
 
-  /** Counts the connection of a verified user, and returns the fields that name it to a broker. */
+  /** Counts the connection of a verified user, and returns the fields that name the user to a broker. */
   #admit(
     name: string,
     user: StoredUser | undefined,

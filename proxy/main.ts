@@ -66,13 +66,13 @@ export interface RunningProxy extends AsyncDisposable {
 type Parts = ReturnType<typeof makeParts>;
 
 const CLIENTS_MEMORY_SHARE = 1 / 4;
-/** A waiting receive needs about a quarter of it. */
+/** A waiting receive needs about a quarter of this memory. */
 const MEMORY_PER_RECEIVE = 16_384;
-/** What a pop counts as when it begins. A full answer takes about three times as long. */
+/** The time that a pop counts as when it begins. A full answer takes about three times as long. */
 const POP_MS = 0.2;
 const CONTACT_PAUSE_MS = 500;
 const ADDRESS_SERVER_MS = 10_000;
-/** Long polls get this long to finish. If one is cut while it takes messages, they stay invisible. */
+/** Long polls get this long to finish. Messages that a cut poll was taking stay invisible. */
 const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 10;
 
@@ -211,7 +211,7 @@ function sourceOf({ proxyClusterName, proxyName }: ProxyConfig): Source {
 /** Half of the files are for connections to brokers, and a quarter for each protocol. */
 function connectionLimitsOf({ disk }: Runtime, { useTLS }: ProxyConfig) {
   const connectionsMax = connectionsMaxOf(disk, 1 / 4);
-  // Each client has one to each of its brokers, so only the files limit plain ones.
+  // Each client connects to each of its brokers, so only open files limit these plain connections.
   const plain = connectionsMaxOf({ openFilesMax: disk.openFilesMax, memoryBytes: Infinity }, 1 / 2);
   const ofClients = useTLS ? 1 / 2 : 1;
   return {

@@ -1,4 +1,4 @@
-/** The metrics of a proxy. RocketMQ's proxy has only the first one. */
+/** The metrics of a proxy. RocketMQ's proxy has only the first metric. */
 
 import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, histogram, internalErrorMetrics, type Meter } from '../metrics/mod.ts';

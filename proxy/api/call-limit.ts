@@ -1,7 +1,8 @@
 /**
- * Bounds the sent messages, or the receives, that wait for brokers. The last quarter is for
- * connections with few, so that one client whose broker hangs does not stop the others. The less of it
- * is free, the fewer count as few, so that hundreds of batches leave room for single messages.
+ * Bounds the sent messages, or the receives, that wait for brokers. The last quarter of the limit is
+ * for connections with few calls, so that one client whose broker hangs does not stop the others. As
+ * that quarter fills, each connection may use less of it, so that many batches leave room for single
+ * messages.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
@@ -11,7 +12,7 @@ const BYTES_MAX = 128 * 1024 * 1024;
 /** A connection that has this much of the last quarter gets no more. */
 const OWN = { count: 64, bytes: 1_048_576 };
 
-/** A connection may have at most this part of what is free. */
+/** A connection may have at most this part of the free room. */
 const SHARE_OF_FREE = { count: 1 / 16, bytes: 1 / 4 };
 
 const kinds = {
@@ -102,7 +103,7 @@ export class CallLimit {
   }
 }
 
-/** A single call that needs more does not count against the last quarter. */
+/** A single call counts as at most three quarters of the limit, so it leaves the last quarter free. */
 function counted(amount: number, max: number): number {
   return Math.min(amount, (max * 3) / 4);
 }

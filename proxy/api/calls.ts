@@ -208,7 +208,7 @@ export interface CallContext {
   readonly clientId: string;
   /** Where several consumers share a client: the id that a broker gets with a pop. */
   readonly consumerId?: string;
-  /** With authentication: they name the client's user to a broker, for its rules and quotas. */
+  /** With authentication: the fields that name the client's user to a broker, for rules and quotas. */
   readonly clientFields: Readonly<Record<string, string>> | undefined;
   /** By the monotonic clock; `Infinity` without a deadline. */
   readonly deadlineMs: number;

@@ -40,7 +40,7 @@ export const DIGEST_TYPE = { MD5: 2 } as const;
 export const RESOLUTION = { COMMIT: 1, ROLLBACK: 2 } as const;
 export const TRANSACTION_SOURCE = { CLIENT: 1, SERVER_CHECK: 2 } as const;
 
-/** By the number in a user agent, with the names of the remoting protocol. */
+/** The language names of the remoting protocol, by the number in a user agent. */
 export const LANGUAGES: readonly string[] =
   'OTHER JAVA CPP DOTNET GO RUST PYTHON PHP NODE_JS RUBY OBJECTIVE_C DART KOTLIN'.split(' ');
 

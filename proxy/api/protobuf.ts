@@ -6,7 +6,7 @@ import { malformed, WIRE, WireReader, type WireWriter } from '../../protocol/mod
 
 export type Table = Readonly<Record<string, readonly [number, Kind<unknown>]>>;
 
-/** The name of a scalar or of a message of Google, or the fields of a message. */
+/** The name of a scalar or of one of Google's message types, or the fields of a message. */
 export type FieldType = keyof typeof WIRE_OF | Table;
 
 const WIRE_OF = {
@@ -241,7 +241,7 @@ export function message<const F extends Table>(
   return codec as never;
 }
 
-/** Makes objects with the defaults. One spread for all messages is not optimized by V8. */
+/** Makes objects with the defaults. V8 does not optimize one spread that serves all message types. */
 function factoryOf(fields: readonly Field[]): () => Values {
   const names = fields.map(({ name }) => name).join();
   // oxlint-disable-next-line typescript/no-implied-eval -- the names come from our own tables

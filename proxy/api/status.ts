@@ -134,7 +134,7 @@ export function quoted(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text);
 }
 
-/** The status of a call that has failed for any reason. Contains a bug. */
+/** The status of a call that has failed for any reason. A bug is contained. */
 export function statusFor(internalErrors: InternalErrors, call: string, error: unknown): Status {
   const status = internalErrors.attempt(call, () => statusOf(error));
   return status ?? { code: CODE.INTERNAL_SERVER_ERROR, message: INTERNAL_ERROR.remark };

@@ -54,7 +54,7 @@ interface Delivery {
   readonly topic: Written<Resource>;
   readonly attempt: number;
   readonly receiptHandle?: string;
-  /** In its lite topic. */
+  /** The offset in the message's lite topic. */
   readonly queueOffset?: number | undefined;
   /** From `findPlainBody`, if the record `needsInflation`. */
   readonly plain?: Buffer | undefined;

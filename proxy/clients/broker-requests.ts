@@ -35,10 +35,10 @@ interface Target {
 export type FindChecker = (topic: string) => Call | undefined;
 
 const REPLY_MS_MAX = 5000;
-/** While a client has more than this to read, its checks wait in their brokers. */
+/** While a client has more unread bytes than this, its transaction checks wait in their brokers. */
 const UNSENT_BYTES_MAX = 1024 * 1024;
 const LOOK_MS = 10;
-/** A client with more than this to read is asked no question that has a time limit. */
+/** A client with more unread bytes than this gets no request that has a time limit. */
 const ASKED_BYTES_MAX = 16 * 1024 * 1024;
 
 const {
@@ -119,12 +119,12 @@ export class BrokerRequests {
     const { liteTopic } = NOTIFY_UNSUBSCRIBE_LITE.request.decode(fields);
     const { lite, telemetry } = this.#client;
     lite?.liteTopics.delete(liteTopic);
-    // Otherwise the broker tells it again when it repeats its subscription.
+    // Without this notice, the broker tells the client again when the client repeats its subscription.
     if (telemetry === undefined || isBehind(telemetry)) return;
     send(telemetry, { notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
-  /** A broker gives a transaction up after some checks, so each one that it sends must arrive. */
+  /** A broker gives a transaction up after some checks, so each check that it sends must arrive. */
   #resumeLater(broker: ClientConnection, checker: Call): void {
     this.#clock.after(LOOK_MS, () => {
       if (isBehind(checker) && !broker.closed) this.#resumeLater(broker, checker);

@@ -24,7 +24,7 @@ import type { ClientLabels } from '../metrics.ts';
 import { BrokerRequests, type FindChecker } from './broker-requests.ts';
 import type { LiteCopy } from './lite-subscription.ts';
 
-/** Longer than a long poll, and than three of the usual heartbeat periods. */
+/** Longer than a long poll, and longer than three usual heartbeat periods. */
 const ALIVE_MS = 35_000;
 const VERSION_LENGTH_MAX = 32;
 const PUSH_TYPES: readonly number[] = [CLIENT_TYPE.PUSH_CONSUMER, CLIENT_TYPE.LITE_PUSH_CONSUMER];
@@ -37,7 +37,7 @@ export class Client {
   /** Topics in which the client has used transactions. */
   readonly transactionTopics = new Set<string>();
   seenMs = 0;
-  /** Those of its last call. */
+  /** The fields of the client's last call. */
   clientFields: CallContext['clientFields'];
   /** Unknown while the client's telemetry stream goes to another proxy. */
   settings: Settings | undefined;
@@ -94,7 +94,7 @@ export class Client {
     return this.telemetry !== undefined || this.#clock.monotonicMs() - this.seenMs < ALIVE_MS;
   }
 
-  /** Whether it has no open call, and has ended its session here or is silent. */
+  /** Whether the client has no open call, and has ended its session here or is silent. */
   get hasLeft(): boolean {
     if (this.telemetry !== undefined || this.receives.size > 0) return false;
     return this.settings !== undefined || !this.isAlive;
@@ -127,7 +127,7 @@ export class Client {
     void this.register();
   }
 
-  /** Sends a heartbeat to the brokers of the client's topics. The next one repairs any failure. */
+  /** Sends a heartbeat to the brokers of the client's topics. The next heartbeat repairs any failure. */
   register(): Promise<void> {
     return this.#register().catch((error: unknown) => {
       this.#findingBrokers = undefined;

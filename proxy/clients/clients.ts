@@ -1,5 +1,5 @@
 /**
- * The gRPC clients of this proxy, by id and user. One is removed when it terminates or times out.
+ * The gRPC clients of this proxy, by id and user. A client is removed when it ends or times out.
  *
  * Bound: their memory is estimated and charged to the connection that brought their settings. Above the
  * bound, clients that have left are removed. Then the connection with the largest share loses its
@@ -61,7 +61,7 @@ export class Clients {
     return this.#charges.keys();
   }
 
-  /** Never the client of another user. Where a call was not verified, the id alone decides. */
+  /** Never returns the client of another user. If the call was not verified, the id alone decides. */
   find({ clientId, clientFields }: CallContext): Client | undefined {
     const caller = clientFields?.[CLIENT_USER];
     let unverified: Client | undefined;
@@ -91,7 +91,7 @@ export class Clients {
     return client;
   }
 
-  /** Also answers the client's long polls, for which it may wait before it shuts down. */
+  /** Also answers the client's long polls, because the client may wait for them before it shuts down. */
   remove(client: Client): void {
     const others = this.#othersWithIdOf(client);
     if (others.length === 0) this.#clients.delete(client.id);
@@ -158,7 +158,7 @@ export class Clients {
     this.#charges.delete(client);
   }
 
-  /** The broker has checked the rights of one user, so the check stays with its clients. */
+  /** The broker has checked the rights of one user, so only clients of that user may get the check. */
   #findChecker(topic: string, asked: Client): Call | undefined {
     for (const { telemetry, transactionTopics, userName } of this.all) {
       const isFitting = userName === asked.userName && transactionTopics.has(topic);

@@ -52,7 +52,7 @@ export function liteHandlers(parts: LiteParts): Handlers<'SyncLiteSubscription'>
   };
 }
 
-/** For a client that has ended. If that fails, the brokers forget it after some minutes. */
+/** For a client that has ended. After a failure, brokers forget the subscription within minutes. */
 export function endLiteSubscription(cluster: Cluster, client: Client, context: CallContext): void {
   if (client.lite === undefined) return;
   const { group, topic } = client.lite;
@@ -125,7 +125,7 @@ async function requireBound(
   );
 }
 
-/** Returns how to take back what the client takes back after a failure. */
+/** Applies the change. The returned function undoes it as far as the client does after a failure. */
 function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number): () => void {
   const kept = action.startsWith('PARTIAL') ? copy.liteTopics : new Set<string>();
   const offered = action.endsWith('ADD') ? [...new Set(liteTopicSet)] : [];
@@ -144,7 +144,7 @@ function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number):
   };
 }
 
-/** On the client's own connections, so that a broker can tell it of an eviction. */
+/** Uses the client's own connections, so that a broker can tell the client of an eviction. */
 async function forward(
   cluster: Cluster,
   sender: Pick<Client, 'remoting'>,
@@ -158,7 +158,7 @@ async function forward(
     sendSubscription(sender.remoting, address, change, context.clientFields);
   const tell = async (brokerName: string): Promise<unknown> => {
     if (needed?.has(brokerName) !== false) return masters.call(brokerName, send);
-    // One that misses the change learns it from the proxy's copy, or from the client's next repeat.
+    // A broker that misses the change learns it from the proxy's copy, or when the client repeats it.
     const hasFailed = masters.hasFailed(brokerName);
     const told = masters.callOnce(brokerName, send).catch((error: unknown) => {
       if (!isUnavailable(error)) throw error;
@@ -168,7 +168,7 @@ async function forward(
   await Promise.all(topic.brokers.filter(isReadable).map(({ brokerName }) => tell(brokerName)));
 }
 
-/** For a plain new subscription, the groups that get its new messages. Undefined: all are needed. */
+/** For a plain new subscription, the broker groups that get its messages. Undefined means all groups. */
 function findNeededBrokers(topic: Topic, change: Change): Set<string | undefined> | undefined {
   if (change.action !== 'PARTIAL_ADD' || change.offsetOption !== undefined) return undefined;
   const names = new Set(change.liteTopicSet.map((name) => topic.queueOf(name)?.brokerName));

@@ -1,6 +1,6 @@
 /**
  * The lite topics that a client has subscribed to through this proxy. Brokers keep subscriptions only
- * in memory, and clients repeat theirs every 30 seconds. With this copy a new master gets them at once.
+ * in memory, and clients repeat them every 30 seconds. With this copy a new master gets them at once.
  */
 import { type LiteSubscription, liteSubscriptions } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';

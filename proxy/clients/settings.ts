@@ -102,7 +102,7 @@ export async function completeSettings(
   };
 }
 
-/** The group decides how a receive is served, so a consumer of the other kind would get wrong messages. */
+/** The group's kind decides how a receive is served. A consumer of another kind gets wrong messages. */
 function requireMatchingKind(
   { clientType, subscription }: Settings,
   group: SubscriptionGroupConfig,
@@ -121,7 +121,7 @@ function requireMatchingKind(
   );
 }
 
-/** Not if the brokers cannot be reached: with the defaults, a FIFO consumer would lose its order. */
+/** Throws if the brokers cannot be reached: with the defaults, a FIFO consumer would lose its order. */
 function defaultsIfMissing(error: unknown): SubscriptionGroupConfig {
   if (statusOf(error).code !== CODE.CONSUMER_GROUP_NOT_FOUND) throw error;
   return subscriptionGroupConfig.fallback();
@@ -147,8 +147,8 @@ function isOldNodeClient({ userAgent: { language, version } }: Settings): boolea
 }
 
 /**
- * That client ignores a policy with a list of pauses, and reads seconds as milliseconds. It would use
- * up all retries at once, and give up a FIFO message at its first failure.
+ * The old Node client ignores a policy with a list of pauses, and reads seconds as milliseconds. It
+ * would use up all retries at once, and give up a FIFO message at its first failure.
  */
 function forOldNodeClient({
   maxAttempts,

@@ -33,7 +33,7 @@ export class Cluster {
   readonly remoting: RemotingClient;
   /** For requests about single messages. They come in floods, which must not delay other calls. */
   readonly perMessage: RemotingClient;
-  /** Instead of these two, for requests that name a user. */
+  /** Replaces `remoting` and `perMessage` for requests that name a user. */
   readonly ofUsers: ByTenant<RemotingClient> = new ByTenant(this, () => this.newRemoting());
   /** Port to the access check. */
   findTenant: TenantsPort['findTenant'] = () => undefined;
@@ -171,7 +171,7 @@ export class Cluster {
     );
   }
 
-  /** A group is ordered if any broker says so, because others may have created it with defaults. */
+  /** A group is ordered if any broker says so, because other brokers may have created it with defaults. */
   async #loadGroup(
     key: string,
     previous: SubscriptionGroupConfig | undefined,

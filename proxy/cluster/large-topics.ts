@@ -1,6 +1,6 @@
 /**
- * The topics whose last answer to a consumer was large. While unsent answers fill its memory, the
- * proxy does not fetch more of them. Consumers that read their answers ask again.
+ * The topics whose last answer to a consumer was large. While unsent answers fill the proxy's memory,
+ * it fetches no more from these topics. Consumers that read their answers ask again.
  */
 
 import { Failure } from '../../protocol/mod.ts';
@@ -27,8 +27,8 @@ export class LargeTopics {
   }
 
   /**
-   * While fetched answers wait for memory, those that are about as large or larger stay with the
-   * brokers: at first for the consumers of the same topics, and when much waits, for all.
+   * While fetched answers wait for memory, no answer of about the same or a larger size is fetched. At
+   * first this applies only to the same topics, and to all topics when many bytes wait.
    */
   mayFetch(bytes: number, topics: Iterable<string>): boolean {
     if (this.#waitingSizes.subarray(Math.clz32(bytes)).every((count) => count === 0)) return true;
@@ -36,7 +36,7 @@ export class LargeTopics {
     return !hasAny(topics, (topic) => this.#waitingTopics.has(topic));
   }
 
-  /** A short wait of fetched messages, after which the caller looks for memory again. */
+  /** Lets fetched messages wait for a short time. The caller then looks for memory again. */
   async wait(clock: Clock, topic: string, bytes: number): Promise<void> {
     this.#countWaiting(topic, bytes, 1);
     await sleep(clock, RETRY_MS);

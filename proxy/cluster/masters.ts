@@ -50,7 +50,7 @@ const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 
 interface Avoided {
   readonly untilMs: number;
-  /** Only a timeout moves it. */
+  /** Only a timeout moves this time. */
   readonly silentUntilMs: number;
 }
 
@@ -59,7 +59,7 @@ const NOT_AVOIDED: Avoided = { untilMs: -Infinity, silentUntilMs: -Infinity };
 export class Masters {
   readonly #clock: Clock;
   readonly #addresses: Cache<ReadonlyMap<string, string>>;
-  /** Of the groups without a master. */
+  /** The slave that serves reads, for each group without a master. */
   readonly #slaves = new Map<string, string>();
   readonly #failures = new Map<string, Avoided>();
 
@@ -116,7 +116,7 @@ export class Masters {
     return avoided !== undefined && this.#clock.monotonicMs() < avoided.untilMs;
   }
 
-  /** Whether a call has lately timed out, and the group has no new master since. */
+  /** Whether a call has timed out recently, and the group has had no new master since. */
   isSilent(brokerName: string): boolean {
     const { silentUntilMs } = this.#failures.get(brokerName) ?? NOT_AVOIDED;
     return this.#clock.monotonicMs() < silentUntilMs;
@@ -168,9 +168,7 @@ export class Masters {
     }
   }
 
-  /**
-   * Waits before the next attempt. False if there is no time for one, or the call was cancelled.
-   */
+  /** Waits before the next attempt. Returns false if no time is left, or the call was cancelled. */
   async pause(firstFailureMs: number, { call, deadlineMs }: Caller): Promise<boolean> {
     const endMs = Math.min(deadlineMs - RETRY_PAUSE_MS, firstFailureMs + RETRY_MS_MAX);
     if (this.#clock.monotonicMs() + RETRY_PAUSE_MS > endMs) return false;

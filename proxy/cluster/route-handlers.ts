@@ -86,7 +86,7 @@ export function notReadable(topic: string): StatusError {
   );
 }
 
-/** The queues of a static topic are on one broker that stands for all. */
+/** The queues of a static topic are shown on one broker that stands for all its brokers. */
 function shownBrokers({ brokers, logical }: Topic): readonly QueueData[] {
   if (logical === undefined) return brokers;
   const { brokerName, count } = logical;

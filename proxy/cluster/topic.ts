@@ -10,7 +10,7 @@ import type { MessageType } from '../api/stored-message.ts';
 
 /**
  * A broker that vanishes from the route keeps its message groups for this long. If they moved to
- * another broker, their new messages would overtake those that wait on the first one.
+ * another broker, their new messages would overtake the messages that wait on the first broker.
  */
 const ABSENCE_MS_MAX = 600_000;
 /** The most queues of a topic that are used on one broker. */
@@ -76,7 +76,7 @@ export class Topic {
     this.#turn = previous === undefined ? 0 : previous.#turn;
   }
 
-  /** Includes those that have vanished recently. */
+  /** Includes the brokers that have vanished recently. */
   get knownBrokers(): string[] {
     return [...this.#writable.keys()].sort();
   }
@@ -93,7 +93,7 @@ export class Topic {
     return queueId >= 0 && queueId < count ? brokerName : undefined;
   }
 
-  /** The writable queues take turns. Those of failed brokers are used only if there is no other. */
+  /** The writable queues take turns. Queues of failed brokers are used only if there is no other queue. */
   nextQueue(brokers: { hasFailed(brokerName: string): boolean }): Queue | undefined {
     const queues = this.#queues;
     for (let skipped = 0; ; skipped++) {
@@ -125,7 +125,7 @@ function queuesOf(brokers: ReadonlyMap<string, Writable>): Queue[] {
     .sort(byBrokerName);
 }
 
-/** By id. One that takes no messages now keeps its place, so that no message group changes its queue. */
+/** The queues by id. A closed queue keeps its place, so that no message group changes its queue. */
 function logicalQueuesOf(
   { count, servers }: LogicalQueues,
   brokers: ReadonlyMap<string, Writable>,

@@ -36,7 +36,7 @@ export class Users {
     this.#untold = new SampledWarning(runtime, 'A broker does not tell the password of a user');
   }
 
-  /** A promise only if the user is not cached, so that the requests of a client keep their order. */
+  /** Returns a promise only if the user is not cached, so that a client's requests keep their order. */
   find(name: string): StoredUser | undefined | Promise<StoredUser | undefined> {
     if (name === '' || name.length > NAME_LENGTH_MAX) return undefined;
     const isOwn = name === this.#configured.own?.accessKey;
@@ -46,7 +46,7 @@ export class Users {
 
   /**
    * A new broker group lacks users for a while, so masters are asked until one has the whole user.
-   * Throws if the one that had it does not answer; the cache then keeps the user.
+   * Throws if the master that had the user does not answer; the cache then keeps the user.
    */
   async #load(name: string, before: Found = {}): Promise<Found> {
     const { masters } = this.#cluster;
@@ -97,7 +97,7 @@ export class Users {
   }
 }
 
-/** Clients go on while a key is on its way to the brokers, unless their password may be replaced. */
+/** Keeps a known password that a broker withholds until it has the key, unless the version differs. */
 function withKnownPasswords(user: StoredUser, known = user): StoredUser {
   const sourceOf = (field: 'password' | 'otherPassword'): StoredUser => {
     const version = user.versions?.get(field);

@@ -12,9 +12,9 @@ export const ATTRIBUTE_PREFIX = 'ce-';
 const STRUCTURED = /^application\/cloudevents(?:\+|\s*;|$)/i;
 const IN_JSON = /^application\/cloudevents\+json(?:\s*;|$)/i;
 const REQUIRED = ['id', 'source', 'type'];
-/** They are no attributes, or would be taken for the content type of the body. */
+/** These members are not attributes, or would be mistaken for the content type of the body. */
 const LEFT_OUT = ['data', 'data_base64', 'datacontenttype', 'contenttype'];
-/** A message cannot be empty, so that binding gives this body to an event without data. */
+/** A message cannot be empty, so the RocketMQ binding gives this body to an event without data. */
 const NO_DATA = Buffer.of(0);
 
 export interface CloudEvent {
@@ -22,7 +22,7 @@ export interface CloudEvent {
   readonly body: Buffer;
 }
 
-/** Undefined if the request is no CloudEvent. A structured one is stored whole, as it came. */
+/** Undefined if the request is not a CloudEvent. A structured event is stored whole and unchanged. */
 export function findCloudEvent(
   headers: RequestHead['headers'],
   body: Buffer,

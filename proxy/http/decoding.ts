@@ -3,13 +3,13 @@ import { isUtf8 } from 'node:buffer';
 import { quoted, StatusError } from '../api/status.ts';
 import { type Field, type Fields, refuseName } from './fields.ts';
 
-/** As many as a gRPC request may have fields. `JSON.parse` needs up to a hundred bytes for each. */
+/** The same as the limit of fields in a gRPC request. `JSON.parse` needs up to 100 bytes per value. */
 const VALUES_MAX = 200_000;
 const ESCAPED = /[%+\x80-\xff]/;
 const MEMBER = /^(\w+)\[(.*)\]$/s;
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
 
-/** A repeated name gives a list, which `fields.ts` refuses unless the field is one. */
+/** A repeated name gives a list, which `fields.ts` refuses unless the field is a list. */
 export function decodeQuery(query: string, fields: Fields): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   const decode = ESCAPED.test(query) ? decodeWithSpaces : String;
@@ -86,7 +86,7 @@ export function decodeJson(body: Buffer): unknown {
   }
 }
 
-/** Stops soon after the limit. */
+/** Stops counting soon after `VALUES_MAX`. */
 function countValues(json: Buffer): number {
   let count = 0;
   for (let at = 0; at < json.length && count <= VALUES_MAX; at++) {

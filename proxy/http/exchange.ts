@@ -78,7 +78,7 @@ export class Exchange implements Call {
     else this.#http.answer(status, JSON_HEADERS, `${JSON.stringify(body)}\n`);
   }
 
-  /** A client that has got messages is not told. */
+  /** A client that has already got messages is not told of the error. */
   fail(error: HttpError): void {
     if (!this.isOpen) return;
     this.outcome = error;

@@ -14,7 +14,7 @@ export interface Field<T = unknown> {
   readonly members?: Fields | undefined;
   /** Checks a value of JSON, which is undefined if the field is absent. */
   read(value: unknown, name: string): T;
-  /** The value of JSON for a text in a query. Without this function, it is the text. */
+  /** Converts the text in a query to a JSON value. Without this function, the value is the text. */
   readonly fromQuery?: (text: string) => unknown;
 }
 
@@ -132,7 +132,7 @@ export function object<F extends Fields>(doc: string, members: F): Field<Values<
   };
 }
 
-/** It may be absent or null. */
+/** A field that may be absent or null. */
 export function optional<T>(of: Field<T>): Field<T | undefined> {
   return {
     ...of,

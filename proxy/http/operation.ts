@@ -30,18 +30,18 @@ export interface Input<Query, Body> {
   readonly context: CallContext & { readonly call: Exchange };
 }
 
-/** All operations use POST, because only then does a browser always say that a web page has asked. */
+/** All operations use POST, because only with POST does a browser always mark a web page's request. */
 export interface Operation<Query = unknown, Body = unknown, Result = unknown> {
-  /** It may have `{topic}` and `{group}`, the only names for which a right is needed. */
+  /** The path may have `{topic}` and `{group}`, the only names for which a right is needed. */
   readonly path: string;
   readonly summary: string;
-  /** The gRPC call that it makes. It needs the same rights, and whitelists know it by that name. */
+  /** The gRPC call behind the operation. Rights and whitelists use the name of this call. */
   readonly call: 'SendMessage' | 'ReceiveMessage' | 'AckMessage' | 'ChangeInvisibleDuration';
   readonly query: Field<Query>;
   /** The fields of a body in JSON; `bytes` for any body; `none` if a body is ignored. */
   readonly body: Field<Body> | 'bytes' | 'none';
   readonly bodyBytesMax: (config: ProxyConfig) => number;
-  /** The headers that it reads, with their meanings. A name that ends with `-` is a prefix. */
+  /** The headers that the operation reads, with their meanings. A name ending with `-` is a prefix. */
   readonly headers: Readonly<Record<string, string>>;
   readonly response: Field<Result>;
   /** Whether some items of the request have failed, which gives the status 207. */
@@ -51,7 +51,7 @@ export interface Operation<Query = unknown, Body = unknown, Result = unknown> {
 }
 
 export const NO_QUERY = object('', {});
-/** As for gRPC requests that are no sends. */
+/** The same limit as for gRPC requests other than sends. */
 export const SMALL_BODY = (): number => 1024 * 1024;
 export const ITEMS_MAX = 4096;
 export const MS_MAX = 365 * 24 * 3_600_000;

@@ -32,15 +32,15 @@ export function clientIdAt({ host }: Address): string {
 }
 
 const MESSAGES_MAX = 32;
-/** With several broker groups, a receive waits this long at one of them, and then asks all again. */
+/** With several broker groups, a receive waits this long at one group, and then asks all again. */
 const ROUND_MS = 1000;
 /** A pop on a shared connection cannot be cancelled. It keeps a place at the broker for this long. */
 const ONLY_GROUP_ROUND_MS = 5000;
-/** Between rounds, because a round may end at once, such as when it has found only dead letters. */
+/** The pause between rounds. A round may end at once, for example if it finds only dead letters. */
 const PAUSE_MS = 10;
 /** A gRPC receive waits until this long before its deadline. */
 const DEADLINE_MARGIN_MS = 500;
-/** JSON needs six bytes for each of these, so such a body is sent in Base64. */
+/** JSON needs six bytes for each of these characters, so a body with them is sent in Base64. */
 // oxlint-disable-next-line eslint/no-control-regex -- control characters are what is searched
 const CONTROL = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/;
 const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
@@ -175,12 +175,12 @@ export const extend = operation({
 type Context = Input<unknown, unknown>['context'];
 
 /**
- * A gRPC client goes from one broker group to the next. An HTTP client knows none, so each round asks
- * all of them, in another order, and waits at the last one. A round fails if all of them fail. Only
- * the first round reports that; after a later one, the next receive of the client will.
+ * A gRPC client goes from one broker group to the next. An HTTP client knows no broker groups, so each
+ * round asks all of them, in a new order, and waits at the last group. A round fails if all groups
+ * fail. Only the first round reports a failure; the client's next receive reports a later one.
  *
- * A name costs nothing, and a script may choose a new one each time. So all consumers of one user at
- * one address are one client of the proxy, and share its connections to the brokers.
+ * A script may choose a new consumer name each time. So all consumers of one user at one address are
+ * one client of the proxy, and share its connections to the brokers.
  */
 async function poll(
   parts: OperationParts,
@@ -222,8 +222,8 @@ async function poll(
 }
 
 /**
- * Begins at a random one. A silent one is left out, because each receive would wait for its timeout.
- * Without a readable one, the handler gets an empty name and refuses it.
+ * Begins at a random broker. Leaves out silent brokers, because each receive would wait for their
+ * timeout. If no broker is readable, the handler gets an empty name and refuses it.
  */
 async function brokersOf({ cluster, random }: OperationParts, topic: string): Promise<string[]> {
   const { brokers } = await cluster.topics.require(topic);

@@ -33,7 +33,7 @@ export interface ApiParts extends Omit<OperationParts, 'messageIds'> {
 interface Route {
   /** In metrics and logs. */
   readonly label: string;
-  /** Its groups are the topic, the consumer group and the query. */
+  /** The groups of this pattern are the topic, the consumer group and the query. */
   readonly pattern: RegExp;
   readonly row: Operation;
 }
@@ -41,7 +41,7 @@ interface Route {
 /** The label of requests that reach no operation. */
 const OTHER = 'http.other';
 const OPEN_CALLS_MAX = 200_000;
-/** A browser adds one of them to each POST, and no page can prevent that. */
+/** A browser adds one of these headers to each POST, and no page can prevent that. */
 const BROWSER_HEADERS = ['origin', 'sec-fetch-site'];
 const EVENT_BATCH = /^application\/cloudevents-batch/i;
 
@@ -149,7 +149,7 @@ export class ApiService implements HttpService {
       const [topic, group] = [resourceOf(match[1]), resourceOf(match[2])];
       const query = row.query.read(decodeQuery(match[3] ?? '', row.query.members ?? {}), '');
       clientId = clientIdOf(http, query);
-      // All that the rules need of a request.
+      // The parts of a request that the access rules need.
       const names = { topic, group, messageQueue: { topic }, messages: [{ topic }] };
       const checked = parts.access?.checkShown(
         row.call,

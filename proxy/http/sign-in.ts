@@ -7,11 +7,11 @@ import type { HttpCall } from '../../grpc/mod.ts';
 import type { Shown } from '../access.ts';
 import type { ProxyConfig } from '../config.ts';
 
-/** No user is ever found by the subject of a token or a certificate, so the request names it. */
+/** The request names its user here, because users are never found by a token or certificate subject. */
 export const USER_HEADER = 'x-mq-access-key';
 export const SIGN_IN_HEADERS = ['authorization', USER_HEADER];
 
-/** A gateway puts many clients on one connection, and they would not repeat a request after 401. */
+/** Not 401: a gateway puts many clients on one connection, and they would not repeat the request. */
 const CODES: Shown['codes'] = { denied: 'FORBIDDEN', unchecked: 'TOO_MANY_REQUESTS' };
 const COLON = 0x3a;
 const AUTHORIZATION = /^(basic|bearer) +([\w.~+/-]+=*)$/i;
@@ -45,7 +45,7 @@ function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {
   return { userName, token: value || undefined, isSignedWith: never, whyRefused };
 }
 
-/** A password that others may have read is not compared, so that nobody comes to rely on that. */
+/** A password from a connection that others can read is not compared, so that nobody relies on it. */
 function proofByPassword(encoded: string, isPrivate: boolean): Proof {
   const pair = Buffer.from(encoded, 'base64');
   const colon = pair.indexOf(COLON);
@@ -60,7 +60,7 @@ function proofByPassword(encoded: string, isPrivate: boolean): Proof {
   };
 }
 
-/** Takes the same time wherever the two differ, also in their length. */
+/** Takes constant time, wherever the buffers differ, and even if their lengths differ. */
 function isSame(given: Buffer, expected: Buffer): boolean {
   const hasSameLength = given.length === expected.length;
   return timingSafeEqual(given, hasSameLength ? expected : given) && hasSameLength;

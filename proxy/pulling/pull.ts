@@ -42,13 +42,13 @@ interface Pulled {
 interface Outcome {
   readonly status: Status;
   readonly messages: readonly Pulled[];
-  /** After all `messages`. */
+  /** The offset after all `messages`. */
   readonly nextOffset: number;
 }
 
 const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, PULL_RETRY_IMMEDIATELY } = responseCodes;
 const MESSAGES_MAX = 1024;
-/** Answers of the broker without a wanted message, after which the client must pull again. */
+/** After this many broker answers without a wanted message, the client must pull again. */
 const ROUNDS_MAX = 16;
 /** A long poll ends this long before the deadline, so that its answer reaches the client. */
 const DEADLINE_MARGIN_MS = 500;
@@ -153,7 +153,7 @@ async function read(
     if (queueOffset < offset) continue;
     if (messages.length === messagesMax) return { status: OK, messages, nextOffset: queueOffset };
     const properties = parseProperties(stored.properties);
-    // The broker has compared only the hash of the tag, and not that of each message in a batch.
+    // The broker has compared only the hash of the tag, and not the tag of each message in a batch.
     if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? '')) {
       continue;
     }
@@ -189,7 +189,7 @@ async function deliver(
     if (plain !== undefined && !hasRoomFor(record, sentBytes)) {
       return { nextOffset: record.queueOffset };
     }
-    // A failed inflation ends the answer, because many of them could outlast the deadline.
+    // A failed inflation ends the answer, because many failures could outlast the deadline.
     sentBytes += plain?.length ?? (needsInflation(record) ? BODY_BYTES_MAX : record.body.length);
     const delivery = {
       topic: request.messageQueue.topic,

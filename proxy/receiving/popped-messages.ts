@@ -40,7 +40,7 @@ export function readPopped(
     const properties = parseProperties(record.properties);
     const retry = retryFlagOf(record.hasTopic(topic) ? topic : record.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // A message from the retry topic brings its handle. Others may carry the handle of an earlier pop.
+    // A retried message brings its handle. Other messages may carry the handle of an earlier pop.
     const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle: PopHandle =
       brought?.popMs === popMs

@@ -17,7 +17,7 @@ import { type ReceiptHandle, visibleMs } from './receipt-handle.ts';
 import type { Settlement } from './settlement.ts';
 
 const LEASES_MAX = 500_000;
-/** Beyond the limit, this many more are for groups with few, so that one group stops no other. */
+/** Extra leases beyond the limit, for groups with few leases, so that one group cannot stop others. */
 const RESERVE = 50_000;
 const FEW_LEASES = 1000;
 /** The parallel requests of one round of renewals or releases, and of all rounds together. */
@@ -27,8 +27,8 @@ interface Lease {
   readonly client: Client;
   readonly firstPopMs: number;
   /**
-   * The client's stream at the delivery, until the first renewal. If it has broken by then, the
-   * message may never have arrived, and must not be renewed.
+   * The client's stream at the delivery; kept until the first renewal. If the stream has broken by
+   * then, the message may never have arrived, and must not be renewed.
    */
   stream: Call | undefined;
   current: ReceiptHandle;
@@ -108,7 +108,7 @@ export class ReceiptHandleRenewal {
     return fits ? this.#end(lease, settle) : settle(this.#requireUnexpired(receipt));
   }
 
-  /** The client has shut down: others get its messages soon. */
+  /** The client has shut down, so other clients get its messages soon. */
   releaseAll(client: Client): void {
     const own = this.#byClient.get(client) ?? [];
     for (const [broker, leases] of Map.groupBy(own, ({ current }) => current.handle.brokerName)) {
@@ -118,7 +118,7 @@ export class ReceiptHandleRenewal {
     }
   }
 
-  /** One round for all clients, which takes in the leases that are added meanwhile. */
+  /** One round for all clients. It includes the leases that are added while it runs. */
   async #release(broker: string, leases: Lease[]): Promise<void> {
     const release = (current: ReceiptHandle) =>
       this.#settlement.changeInvisibleTime(current, this.#config.invisibleTimeMillisWhenClear);

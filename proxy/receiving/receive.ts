@@ -47,7 +47,7 @@ export interface ConsumerParts {
   readonly settlement: Settlement;
   readonly leases: ReceiptHandleRenewal;
   readonly receiveLimit: CallLimit;
-  /** Bounds the pops that begin in one turn, and so the answers that arrive in the next ones. */
+  /** Bounds the pops that begin in one turn, and so the answers that arrive in the next turns. */
   readonly popTurns: DueSteps;
   readonly spans: MessageSpans | undefined;
 }
@@ -289,7 +289,7 @@ function askBroker(
   );
 }
 
-/** The broker that the client names, or any other if that one no longer has the topic. */
+/** The broker that the client names, or any other broker if the named one no longer has the topic. */
 async function chooseBroker(
   { cluster, random }: ConsumerParts,
   { request, topic }: Receive,
@@ -304,8 +304,8 @@ async function chooseBroker(
 }
 
 /**
- * In a FIFO group or a lite topic, only the first message of each queue: the consumer may never have
- * reached the others.
+ * In a FIFO group or a lite topic, returns only the first message of each queue: the consumer may never
+ * have reached the later messages.
  */
 function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig): Popped[] {
   const exhausted = popped.filter(({ retries }) => retries > Math.max(0, group.retryMaxTimes));
@@ -367,7 +367,7 @@ async function deliver(
     addedBytes += bytes - record.body.length;
     respond(call, response, { message: toApiMessage(record, properties, delivery) });
   };
-  // Other answers may take the room meanwhile. Then the body is dropped, so that it does not wait inflated.
+  // Other answers may take the room meanwhile. The inflated body is then dropped instead of waiting.
   const sendInflated = async (popped: Popped): Promise<boolean> => {
     const plain = await findPlainBody(clock, popped.record, roomBytes);
     const fits = (plain?.length ?? 0) <= LARGE_BYTES || call.hasRoomFor(bytesOf(messages));

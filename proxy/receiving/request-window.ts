@@ -1,6 +1,6 @@
 /**
- * Limits the requests about single messages that are under way to each broker. The others wait, and
- * their groups take turns, so that consumers that return all their messages at once delay no others.
+ * Limits the requests about single messages that are under way to each broker. Further requests wait,
+ * and their groups take turns, so that a consumer that returns all its messages at once delays nobody.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, Lanes } from '../../runtime/mod.ts';
@@ -8,7 +8,7 @@ import { StatusError } from '../api/status.ts';
 
 export const WINDOW = 256;
 export const WAITING_MAX = 50_000;
-/** Beyond the limit, this many more are for groups that have none waiting. */
+/** Extra places beyond the limit, for groups that have no request waiting. */
 const RESERVE = 5000;
 /** After this long, the client has given up. */
 export const WAIT_MS_MAX = 10_000;
@@ -58,7 +58,7 @@ export class RequestWindow {
     return new Promise((wake) => groups.add(group, { sinceMs: this.#clock.monotonicMs(), wake }));
   }
 
-  /** Gives a free place to the next request. False if none waits. */
+  /** Gives a free place to the next request. Returns false if no request waits. */
   #passOn({ groups }: Broker): boolean {
     while (!groups.isEmpty) {
       const waiter = groups.take(groups.next);

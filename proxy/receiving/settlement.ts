@@ -20,7 +20,7 @@ import { RequestWindow } from './request-window.ts';
 const BITS_MAX = 4096;
 const BATCH_MAX = 1024;
 const DEAD_LETTER_LEVEL = -1;
-/** The id only tells a lost message from the one that has its offset now. */
+/** The id only distinguishes a lost message from the message that has its offset now. */
 const ID_LENGTH_MAX = 256;
 
 interface Batch {

@@ -28,9 +28,9 @@ interface RelayParts {
 const OPEN_REQUESTS_MAX = 4096;
 /** The memory of an open request without its body, estimated. */
 const REQUEST_BYTES = 4096;
-/** A connection whose open requests need no more than this, and an eighth of what is free, may use a reserve. */
+/** A connection may use a reserve if its open requests need at most this and 1/8 of the free memory. */
 const MODEST_BYTES = 262_144;
-/** Long polls have memory of their own, this many times that of other requests. */
+/** Long polls have their own memory: this multiple of the memory for other requests. */
 const POLL_FACTOR = 2;
 
 export class Relay implements Dispatcher {
@@ -71,7 +71,7 @@ export class Relay implements Dispatcher {
     const bytes = command.body.length + counted * REQUEST_BYTES;
     this.#count(command, connection, bytes);
     const hasRoom = this.#hasRoom(command, connection);
-    // One turn may refuse hundreds, and these must not keep others out.
+    // One turn may refuse hundreds of requests, which must not keep other requests out.
     if (!hasRoom) this.#count(command, connection, -bytes);
     const answered = this.#serve(command, connection, hasRoom)
       .catch((error: unknown) => outcomeFor(cluster.internalErrors, name, error))

@@ -102,7 +102,7 @@ async function route({ cluster, config, connection, command }: Relayed): Promise
     host: config.remotingAccessAddr || connection.local.host,
     port: config.remotingAccessPort || connection.local.port,
   });
-  // Also for a group without a master: the client would not notice the next one for half a minute.
+  // Even for a group without a master: the client would not notice a new master for half a minute.
   const brokerDatas = found.brokerDatas.map((broker) => ({
     ...broker,
     brokerAddrs: new Map([[0, address]]),
@@ -197,8 +197,8 @@ async function toAny(
 }
 
 /**
- * Answers as soon as one broker has. Its fields are dropped: they would allow the client to send
- * short heartbeats, which another broker may not understand.
+ * Answers as soon as one broker has answered. The answer's fields are dropped: they would allow the
+ * client to send short heartbeats, which another broker may not understand.
  */
 async function toAll(request: Relayed): ReturnType<Serve> {
   const names = await request.cluster.masters.names();

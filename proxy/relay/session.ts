@@ -50,7 +50,7 @@ export class Session {
       kind: 'remoting',
       mayRead: () => client.waitingBytes <= UNSENT_BYTES_MAX,
       onRequest: (command, broker) => this.#askClient(command, broker),
-      // The client does not notice a new master, which must know it before its first pull.
+      // The client does not notice a new master, which must know the client before its first pull.
       onConnected: (address) => {
         if (this.#heartbeat !== undefined) {
           cluster.inBackground('a heartbeat', this.#remoting.notify(address, this.#heartbeat));
@@ -91,7 +91,7 @@ export class Session {
     });
   }
 
-  /** Without a kept heartbeat, a new master learns of the client from its next one. */
+  /** Without a kept heartbeat, a new master learns of the client from the next heartbeat. */
   #keep(command: Command): void {
     this.forgetHeartbeat();
     const { length } = command.body;
@@ -99,7 +99,7 @@ export class Session {
     if (bytes > Math.min(KEPT_HEARTBEAT_BYTES_MAX, this.#memory.freeBytes)) return;
     this.#countedBytes = bytes;
     this.#memory.freeBytes -= bytes;
-    // The frame's own memory is a part of a pool, and would keep all of that alive.
+    // The frame's memory is a part of a pool, and would keep the whole pool alive.
     this.#heartbeat = { ...command, body: Buffer.alloc(length, command.body) };
   }
 

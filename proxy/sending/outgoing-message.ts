@@ -22,7 +22,7 @@ export interface OutgoingMessage {
 
 type System = ApiMessage['systemProperties'];
 
-/** Two of them separate stored properties, so no text of a client may contain any. */
+/** Two control characters separate stored properties, so a client's text may contain none. */
 // oxlint-disable-next-line eslint/no-control-regex -- control characters are what is refused
 const CONTROL = /[\u0000-\u001f\u007f-\u009f]/;
 /** A broker closes the connection at a frame of 16 MiB. */

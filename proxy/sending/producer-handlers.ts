@@ -22,7 +22,7 @@ interface ProducerParts {
   readonly sendLimit: CallLimit;
 }
 
-/** These calls share their connection with those of other clients, so they must stay small. */
+/** These calls share their connection with the calls of other clients, so they must stay small. */
 const ID_LENGTH_MAX = 1024;
 
 const DECISIONS = new Map<number, number>([
@@ -130,7 +130,7 @@ function outgoingOf(
   );
 }
 
-/** A message of a message group waits for the one before it, and is not sent if that one failed. */
+/** In a message group, each message waits for the previous one, and is not sent if that send failed. */
 function sendBatch(
   messages: readonly OutgoingMessage[],
   sendOne: (message: OutgoingMessage) => Promise<SendResult>,

@@ -1,7 +1,6 @@
 /**
  * Chooses the queue for a message and sends it. If the broker is unavailable, the message goes to
- * another one; a message with a message group (FIFO) waits for the new master of the same broker
- * group.
+ * another broker. A message with a message group (FIFO) waits for the new master of its broker group.
  */
 
 import { responseCodes } from '../../protocol/mod.ts';
@@ -53,7 +52,7 @@ export class Sender {
     this.#forLarge = new ByTenant(cluster, () => new SendConnections(clock, cluster));
   }
 
-  /** A failure is the status of the result. */
+  /** A failure is reported in the status of the result. */
   send(known: Topic, message: OutgoingMessage, caller: CallContext): Promise<SendResult> {
     const result = this.#send(known, message, caller);
     this.#spans?.sending(message, caller.call.remote, result);
@@ -73,7 +72,7 @@ export class Sender {
         const connection =
           this.#findConnection(connections, queue) ??
           (await connections.connect(await masters.requireAddress(queue.brokerName)));
-        // A client that has given up may have sent later messages, which this one must not follow.
+        // A client that has given up may have sent later messages. This message must not follow them.
         if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
         const stored = await connections.send(connection, message, queue, caller.clientFields);
         return resultOf(message, queue, stored);

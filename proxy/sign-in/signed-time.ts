@@ -12,14 +12,14 @@ const HOUR_MS = 3_600_000;
 const ALL_ZONES = [[-12 * HOUR_MS, 14 * HOUR_MS]] as const;
 const UTC = [[0, 0]] as const;
 const LOCAL = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
-/** Of the Rust client. */
+/** The format of the Rust client. */
 const WITH_ZONE = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/;
 /** Java and C# use the calendar and digits of their locale: Persian, Islamic, or not ASCII. */
 const OF_LOCALE = /^(?:14\d{6}T\d{6}|\?{8}T\?{6})Z$/;
 const BUDDHIST_YEAR = /^25\d\d(?=\d{4}T)/;
 const BUDDHIST_YEARS_AHEAD = 543;
 
-/** The result says why a signature of this time does not count at `nowMs`. */
+/** The returned function says why a signature with a given time is not valid at `nowMs`. */
 export function signedTimeCheck(
   settings: Settings,
 ): (time: string, nowMs: number) => string | undefined {

@@ -1,8 +1,8 @@
 /**
- * Requests that wait for their user, for the check of their token, or after failed sign-ins. Those of
- * one user on one connection are checked one after another, in their order.
+ * Requests that wait for their user, for the check of their token, or after failed sign-ins. The
+ * requests of one user on one connection are checked one after another, in their order.
  *
- * Bounds: Slowed requests may take `bytesMax`, and so may all others.
+ * Bounds: slowed requests may take `bytesMax` together, and so may all other requests.
  */
 import type { SignIn } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
@@ -15,7 +15,7 @@ interface Check<T> {
   readonly userName: string;
   readonly user: User | Promise<User>;
   readonly bytes: number;
-  /** After a promise, it is called again. */
+  /** If it returns a promise, it is called again afterwards. */
   readonly decide: (user: User) => T | Promise<void>;
 }
 
@@ -43,7 +43,7 @@ export class WaitingChecks {
     const mustWait = isBehind || user instanceof Promise || signIn.isSlowed(userName);
     const outcome = mustWait ? Promise.resolve(user) : check.decide(user);
     if (!(outcome instanceof Promise)) return outcome;
-    // Its turn reports the error.
+    // The error is reported when the request's turn comes.
     outcome.catch(() => undefined);
     return this.#enqueue(check, outcome);
   }

@@ -26,7 +26,7 @@ export class Health {
     ],
   ]);
 
-  /** With the name that each has asked for. */
+  /** The open watches, with the service name that each has asked for. */
   readonly #watches = new Map<Call, string>();
   #state: 'starting' | 'ready' | 'stopping' = 'starting';
 

@@ -15,7 +15,7 @@ import { type DescribedFile, describeService, GOOGLE_FILES } from './descriptors
 import { HEALTH_NAME, healthCalls } from './health.ts';
 import { standardMethod } from './methods.ts';
 
-/** Extensions are asked for by other fields. The proxy has none. */
+/** The fields that ask for extensions are left out, because the proxy has no extensions. */
 const request = message({
   host: [1, text],
   fileByFilename: [3, optional(text)],

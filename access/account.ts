@@ -1,13 +1,13 @@
-/** Whose share the requests of a user count against. */
+/** Finds the account whose share of time the requests of a user count against. */
 import { brokerRequests, type Command, Failure } from '../protocol/mod.ts';
 import type { FairShares, TimeAccount } from '../runtime/mod.ts';
 import type { KnownUser } from './roles.ts';
 
-/** A request is never interrupted, and these take time for each entry of their lists. */
+/** A request is never interrupted, and these requests take time for each entry of their lists. */
 const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESSAGE'] as const;
 const LIST_BYTES_MAX = 256 * 1024;
 
-/** Servers and administrators of the cluster have none. Nor has anybody until a tenant has had work. */
+/** Servers and cluster administrators have no account, nor do other users before a tenant has work. */
 export function findAccount(
   shares: FairShares,
   user: KnownUser | undefined,
@@ -18,8 +18,8 @@ export function findAccount(
 }
 
 /**
- * Comes before the access check, which decodes the list too. So `named` is not verified yet, and an
- * unknown user gets the same answer as one of a tenant.
+ * Runs before the access check, which decodes the list too. So `named` is not verified yet, and an
+ * unknown user gets the same answer as a user of a tenant.
  */
 export function findListRefusal(
   shares: FairShares,

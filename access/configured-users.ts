@@ -1,7 +1,7 @@
 /**
- * The two users that the options of a server name: the administrator, and the user with which
- * servers call each other. From the second follows an identity for each role. Users in files are
- * read again while the server runs.
+ * The two users that the options of a server name: the administrator, and the user with which servers
+ * call each other. An identity for each role is derived from the second user. Users in files are read
+ * again while the server runs.
  */
 import {
   type Credentials,
@@ -50,7 +50,7 @@ export class ConfiguredUsers {
     return this.#users.get(name);
   }
 
-  /** Without the identities of roles. */
+  /** The names of the users, without the identities of roles. */
   names(): string[] {
     this.#reloadIfDue();
     return [...this.#users].flatMap(([name, { role = 'any' }]) => (role === 'any' ? name : []));
@@ -81,7 +81,7 @@ export class ConfiguredUsers {
         'otherSecretKey',
       ]);
     this.#users = new Map();
-    // A stored copy would keep a password valid that was replaced in the files.
+    // A stored copy would keep a password valid after it was replaced in the files.
     this.#add(admin, settings.adminUserPath === '' ? {} : { fixedBy: 'adminUserPath' });
     const fixedBy = settings.serverUserPath
       ? 'serverUserPath'
@@ -123,7 +123,7 @@ export class ConfiguredUsers {
   }
 }
 
-/** With which a server signs its calls of other servers; undefined if it has none. */
+/** The credentials with which a server signs its calls to other servers; undefined if it has none. */
 export function ownCredentialsOf(
   machine: Machine,
   settings: AccessSettings,

@@ -1,4 +1,4 @@
-/** Counts the connections of tenants, and of users that have a quota of them, on one server. */
+/** Counts the connections on one server, for tenants and for users with a connection quota. */
 import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import { Failure } from '../protocol/mod.ts';
 import type { Clock, Facts } from '../runtime/mod.ts';
@@ -8,13 +8,13 @@ export interface CountedConnection {
 }
 
 /**
- * Closed connections are searched this often, so that a flood of refusals is cheap. They are also
- * searched once after the last place was taken, because a client may connect for each request.
+ * The search for closed connections runs only this often, so that a flood of refusals is cheap. It also
+ * runs once after the last place was taken, because a client may connect for each request.
  */
 const SWEEP_MS = 100;
 /** Users that have left are forgotten after this time. */
 const SWEEP_OF_ALL_MS = 60_000;
-/** The administrators of a tenant share this many above its limit, so that they can make room. */
+/** A tenant's administrators share this many connections above its limit, so that they can make room. */
 const RESERVED_CONNECTIONS = 4;
 
 interface Counted {
@@ -41,7 +41,7 @@ export class ConnectionQuota {
     return this.#ofTenants.of(name).size + this.#reserved.of(name).size;
   }
 
-  /** Counts the connection if there is room. One that is counted stays, also under a lower quota. */
+  /** Counts the connection if there is room. A counted connection stays, even under a lower quota. */
   admits(name: string, user: User, connection: CountedConnection): boolean {
     return this.#findFull(name, user, connection) === undefined;
   }
@@ -106,7 +106,7 @@ class Connections {
     return true;
   }
 
-  /** Those that were open a moment ago. */
+  /** The connections of `name` that were open a moment ago. */
   of(name: string): Set<CountedConnection> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#sweptMs >= SWEEP_OF_ALL_MS) this.#sweepAll(nowMs);

@@ -1,6 +1,6 @@
 /**
- * The access check of the fast paths. It reads a request in place, and recognises one that
- * `RemotingGuard` would allow without a line in the log. All others are left to that guard.
+ * The access check of the fast paths. It reads a request in place, and recognises a request that
+ * `RemotingGuard` would allow without a line in the log. All other requests are left to that guard.
  */
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
@@ -32,14 +32,14 @@ export interface FastCheckParts {
   readonly findUser: FindUser;
 }
 
-/** The places of the fields that decide. Those of topics and groups follow. */
+/** The indexes of the fields that decide. The fields of topics and groups follow. */
 const SIGNER = 0;
 const CLIENT = 1;
 const ADDRESS = 2;
 const USER_KEYS = [ACCESS_KEY, CLIENT_USER, CLIENT_ADDRESS];
 
 const keysOfUsers = new WeakMap<StoredUser, readonly SigningKey[]>();
-/** Shared by all checks, because each ends before the next begins. */
+/** Shared by all checks, because each check ends before the next begins. */
 let signature: ScannedSignature | undefined;
 
 /** For one kind of request. */
@@ -57,7 +57,7 @@ export class FastCheck {
   #layout = 0;
   #namesPerson = false;
   #tokenIndex = -1;
-  /** The last decision, and all from which it followed. A changed user is a new object. */
+  /** The last decision and all its inputs. A changed user is a new object. */
   #isPermitted = false;
   readonly #values: (string | undefined)[];
   #signer: StoredUser | undefined;
@@ -76,7 +76,7 @@ export class FastCheck {
     this.#values = this.#keys.map(() => undefined);
   }
 
-  /** `verifiedKey`: a key with which this frame is known to be signed. It may be anybody's. */
+  /** `verifiedKey`: a key with which this frame is known to be signed. It may belong to any user. */
   allows(scan: HeaderScan, buffer: Buffer, signIn: SignIn, verifiedKey?: SigningKey): boolean {
     if (!this.#readValues(scan, buffer)) return false;
     const { findUser } = this.#parts;
@@ -101,7 +101,7 @@ export class FastCheck {
     return this.#isPermitted;
   }
 
-  /** Of the last allowed request, like the next three. */
+  /** This getter and the next three describe the last allowed request. */
   get signingKey(): SigningKey | undefined {
     return this.#key;
   }
@@ -155,7 +155,7 @@ export class FastCheck {
     return signIn.isStillProved(user, buffer, scan.valueStart(index), scan.valueEnd(index));
   }
 
-  /** A wrong one must be counted at once. A guesser could leave while its token is checked. */
+  /** A wrong signature must be counted at once. A guesser could leave while its token is checked. */
   #mayTrySignature({ tokenSubject }: StoredUser, signIn: SignIn): boolean {
     if (signIn.userName === this.signerName) return true;
     if (tokenSubject !== undefined && this.#tokenIndex >= 0) return false;
@@ -194,8 +194,8 @@ export class FastCheck {
 }
 
 /**
- * The decoder may take an empty value for a missing one. What a retry topic needs depends on options,
- * which may change.
+ * The decoder may treat an empty value as missing. The rights that a retry topic needs depend on
+ * options, which may change.
  */
 function isUsual(value: string): boolean {
   return value !== '' && !isRetryTopic(value);

@@ -19,10 +19,10 @@ export interface Attempt {
   readonly request: string;
   readonly listedAs: string;
   readonly remote: Address;
-  /** The user that it claims to be; empty if it claims none. */
+  /** The user that the caller claims to be; empty if it claims none. */
   readonly userName: string;
   readonly user: KnownUser | undefined;
-  /** Undefined if it is that user. */
+  /** Returns undefined if the caller is that user. */
   readonly identify: (refusesStranger: () => boolean) => Stranger | undefined;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
@@ -34,7 +34,7 @@ export interface Attempt {
   readonly isChange: boolean;
   /** Refused also with `accessLogOnly`. */
   readonly isAlwaysChecked?: boolean;
-  /** What it changes, if that is no topic or group: a user, a broker or a key. */
+  /** What the request changes, unless it is a topic or group: a user, a broker or a key. */
   readonly subject?: string | undefined;
 }
 
@@ -133,7 +133,7 @@ export class Guard {
       if (attempt.isChange) this.#noteChange(attempt, { person });
       return undefined;
     }
-    // Only the log has the resource: it may be the topic of somebody else's message.
+    // Only the log names the resource: it may be the topic of somebody else's message.
     const resource = `${need.type}:${shown(need.name)}`;
     const reason = `The person's role and names give no permission for this ${attempt.request}.`;
     return this.#refuse('authorization', reason, attempt, { person, resource });
@@ -178,7 +178,7 @@ export function isEverPermitted(user: StoredUser | undefined, need: Need): boole
   return open !== undefined && findRule(rules, open, '')?.isAllowed === true;
 }
 
-/** The rule that decides what a user needs; without one, it is denied. */
+/** The rule that decides about a need of a user. Without a rule, the need is denied. */
 export function findRuleOf(user: KnownUser, need: Need, host: string): Rule | undefined {
   const open = openPartOf(user, need);
   return open && findRule(compiledRulesOf(user), open, host);
@@ -188,7 +188,7 @@ function openPartOf({ bounds, tenant }: KnownUser, need: Need): Need | undefined
   return tenant === undefined ? need : withinTenant(bounds, need);
 }
 
-/** Undefined if a rule could allow it. */
+/** Why no rule could allow the need; undefined if a rule could. */
 export function whyNoRule(user: KnownUser | undefined, need: Need): string | undefined {
   if (user === undefined || openPartOf(user, need)) return undefined;
   const expected = user.bounds ? describeBounds(user.bounds) : 'there is no such tenant';

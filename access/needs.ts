@@ -39,7 +39,7 @@ import {
 } from '../protocol/mod.ts';
 import type { Need } from './rules.ts';
 
-/** Several groups may fit the name of a retry topic. Only a broker knows whose it is. */
+/** Several groups may fit the name of a retry topic. Only a broker knows which group owns the topic. */
 export interface RetryOwnersPort {
   of(retries: string): readonly string[];
   mayUse(retries: string, group: string): boolean;
@@ -51,7 +51,7 @@ export interface NeedContext {
   readonly topicAt: (logOffset: number) => string | undefined;
   /** Like `topicAt`. Null: the message is not loaded, and the request is checked again when it is. */
   readonly loadedTopicAt?: (logOffset: number, command: Command) => string | null | undefined;
-  /** Whether pops read retry topics with names in the first format. Absent: they may. */
+  /** Whether pops read retry topics with names in the first format. If absent, assume that they do. */
   readonly popsOldRetryTopics?: () => boolean;
   readonly retryOwners?: RetryOwnersPort;
   /** Whether a message goes to the light queues that it names. */
@@ -77,7 +77,7 @@ const offsetInHeader = ({ fields }: Command): number => Number(fields['offset'])
 const offsetInId = ({ fields }: Command): number =>
   parseOffsetMessageId(fields['msgId'] ?? '').logOffset;
 
-/** For a request that may name an old message. `otherwise` are its names if there is no such message. */
+/** For a request that may name an old message. If that message is missing, `otherwise` gives the names. */
 const loadedAt =
   (offsetOf: (command: Command) => number, otherwise?: (command: Command) => Names): FindNames =>
   (command, { loadedTopicAt, topicAt }) => {
@@ -147,7 +147,7 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
 
 const SEEING: readonly Action[] = ['sub', 'get', 'create', 'update'];
 
-/** These tell nothing about messages, whichever group a retry topic belongs to. */
+/** These requests reveal nothing about messages, whichever group a retry topic belongs to. */
 const WITHOUT_MESSAGES: ReadonlySet<string> = new Set([
   'HEART_BEAT',
   'QUERY_ASSIGNMENT',
@@ -201,7 +201,7 @@ export function isReadOfTool(
   return Number.isSafeInteger(sysFlag) && (sysFlag & PULL_FLAG.commitOffset) === 0;
 }
 
-/** The keys of the fields from which alone the needs of a request follow; undefined if they do not. */
+/** The keys of the fields that decide a request's needs; undefined if the needs depend on more. */
 export function resourceKeysOf(name: string, { request }: RequestRow): string[] | undefined {
   if (moreNames[name] !== undefined) return undefined;
   return request.rows.flatMap(({ key, field }) => (field.resource === undefined ? [] : key));
@@ -220,7 +220,7 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   return { type: 'Group', name, actions: ofGroup, isForRetries: true };
 }
 
-/** The rates of one topic, and of one group in it, which the verdicts on a group use. */
+/** A tenant may read the rates of a topic and of a group in it, which the verdicts on a group use. */
 function ofStatistic(name: string, { fields }: Command): Pick<Need, 'ofTenants'> {
   if (name !== 'VIEW_BROKER_STATS_DATA') return {};
   const [topic = '', ...groups] = (fields['statsKey'] ?? '').split('@', 3);
@@ -244,7 +244,7 @@ function inHeader({ request }: RequestRow, { fields }: Command, resource: string
   });
 }
 
-/** Those that a sent message names. A lite topic counts as its parent, which is in the header. */
+/** The light queues that a sent message names. A lite topic counts as its parent in the header. */
 function lightQueuesOf(name: string, { fields }: Command, context: NeedContext): string[] {
   if (context.hasLightQueues !== true || !name.startsWith('SEND_')) return [];
   // The short form of the header calls the properties `i`.
@@ -272,7 +272,7 @@ function pairOf({ topic, consumerGroup }: { topic: string; consumerGroup: string
   return { topics: [topic], groups: [consumerGroup] };
 }
 
-/** The topic whose rules decide about the messages in `topic`: for retries, that of their owner. */
+/** The topic whose rules decide about the messages in `topic`. For retries, their owner decides. */
 function ownedTopic(topic: string, groups: ReadonlySet<string>, context: NeedContext): string {
   if (!isRetryTopic(topic)) return topic;
   const { popsOldRetryTopics, retryOwners } = context;

@@ -1,6 +1,6 @@
 /**
- * A dashboard signs as its own user, and names the person for whom it calls, with that person's
- * rules. A request must pass the rules of both, so the field can only take rights away.
+ * A dashboard signs as its own user. In a field, it names the person for whom it calls, with that
+ * person's rules. A request must pass the rules of both, so the field can only take rights away.
  */
 import {
   type Action,
@@ -17,7 +17,7 @@ export interface NamedPerson {
   readonly rules: readonly Rule[];
 }
 
-/** Any user can send the field, so these two bound the work for a request. */
+/** Any user can send the field, so these two limits bound the work for a request. */
 const FIELD_LENGTH_MAX = 262_144;
 const NEEDS_MAX = 100;
 

@@ -1,6 +1,6 @@
 /**
- * Bounds the records of who has read which messages, without dropping a read. In each period, the
- * first reads of a reader get a record each. Its others are summed up for each topic, with ranges that
+ * Bounds the records of who has read which messages, without dropping a read. In each period, the first
+ * reads of a reader get a record each. Later reads are summed up for each topic, with ranges that
  * contain all their offsets. Callers name only readers that have signed in, and topics that exist.
  */
 import type { Clock, Timer } from '../runtime/mod.ts';
@@ -10,7 +10,7 @@ const SINGLE_READS_MAX = 20;
 const TOPICS_A_RECORD = 100;
 /** Further places of a topic share the range of `*`. */
 const PLACES_MAX = 64;
-/** With so many topics and ranges in memory, the period ends early. */
+/** With this many topics and ranges in memory, the period ends early. */
 const ENTRIES_MAX = 100_000;
 
 /** The first and the last offset, by a place such as a queue. */

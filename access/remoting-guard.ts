@@ -122,7 +122,7 @@ export class RemotingGuard {
     return this.checkClient(command, connection.remote, findUser(userName));
   }
 
-  /** The same for the client that a proxy has verified and names. */
+  /** Like `check`, for the client that a proxy has verified and names. */
   checkClient(
     command: Command,
     remote: Address,

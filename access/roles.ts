@@ -3,15 +3,15 @@ import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts';
 
 export interface KnownUser extends StoredUser {
-  /** Only for the user of the servers (`any`), and for the identities that follow from it. */
+  /** Only for the user of the servers (`any`), and for the identities that are derived from it. */
   readonly role?: ServerRole | 'any';
   /** The option that defines the user, if no request may change it. */
   readonly fixedBy?: string;
-  /** The tenant that `tenant` names. While this server lacks it, the user reaches nothing. */
+  /** The tenant that `tenant` names. While this server lacks the tenant, the user has no access. */
   readonly bounds?: TenantInfo | undefined;
 }
 
-/** What a proxy asks brokers for itself, beside the requests that it passes on. */
+/** The requests that a proxy itself sends to brokers, besides the requests that it passes on. */
 const OF_PROXIES: ReadonlySet<string> = new Set([
   'AUTH_GET_ACL',
   'AUTH_GET_USER',
@@ -22,7 +22,7 @@ const OF_PROXIES: ReadonlySet<string> = new Set([
   'POP_LITE_MESSAGE',
 ] satisfies (keyof typeof brokerRequests)[]);
 
-/** Why this user may not make the request, whatever its rules say; undefined if these decide. */
+/** Why this user may not make the request, whatever its rules say; undefined if the rules decide. */
 export function whyForbidden(
   request: string,
   { onlyFrom, servedBy }: RequestRow,

@@ -20,7 +20,7 @@ const DECISIONS = ['Allow', 'Deny'] as const;
 const POLICY_TYPES = ['Custom', 'Default'] as const;
 const RESOURCE_LENGTH_MAX = 300;
 const RANGES_MAX = 100;
-/** Other internal topics hold the messages of all topics, or can deliver to any. */
+/** Other internal topics hold the messages of all topics, or can deliver to any topic. */
 const PUBLIC_TOPICS: ReadonlySet<string> = new Set([
   AUTO_CREATE_TOPIC,
   BENCHMARK_TOPIC,
@@ -32,13 +32,13 @@ export interface Need {
   readonly type: (typeof TYPES)[number];
   readonly name: string;
   readonly actions: readonly Action[];
-  /** The request has only the offset of a message there, so a refusal must not tell the name. */
+  /** The request has only the offset of a message, so a refusal must not reveal the topic's name. */
   readonly isUnnamed?: boolean;
   /** The request names a retry topic of this group. */
   readonly isForRetries?: boolean;
   /** The request reads in the group of the tools, and changes nothing there. */
   readonly isReadOfTool?: boolean;
-  /** What the users of a tenant need instead, who have no right on the cluster. */
+  /** The needs that apply instead to the users of a tenant, who have no right on the cluster. */
   readonly ofTenants?: readonly Need[];
 }
 
@@ -72,7 +72,7 @@ export function rulesOf(policies: readonly Policy[]): Rule[] {
   );
 }
 
-/** The rule that decides; without one, the request is denied. */
+/** The rule that decides. Without a rule, the request is denied. */
 export function findRule(rules: readonly Rule[], need: Need, host: string): Rule | undefined {
   const { type, name, actions } = need;
   const isInternal = type === 'Topic' && isSystemTopic(name) && !PUBLIC_TOPICS.has(name);
@@ -87,7 +87,7 @@ export function findRule(rules: readonly Rule[], need: Need, host: string): Rule
   );
 }
 
-/** What `action` on one resource needs, both as people write them. Throws a `Failure`. */
+/** The need for `action` on one resource, both given as people write them. Throws a `Failure`. */
 export function needOf(action: string, resource: string): Need {
   const { type, name, isPrefix } = parseResource(resource);
   if (type === undefined || isPrefix) {
@@ -110,7 +110,7 @@ export function resourceOf(text: string): string {
   return type === undefined ? '*' : `${type}:${name}${isPrefix ? '*' : ''}`;
 }
 
-/** The one of `choices` that `text` names, in any case. Throws a `Failure`. */
+/** The choice that `text` names, in upper or lower case. Throws a `Failure`. */
 export function choose<T extends string>(what: string, text: string, choices: readonly T[]): T {
   const choice = choices.find((one) => one.toLowerCase() === text.trim().toLowerCase());
   return choice ?? refuse(what, text, `one of ${choices.join(', ')}`);

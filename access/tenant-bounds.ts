@@ -15,9 +15,9 @@ const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
 /**
- * A client names all its topics in one of these requests, or does not start if one fails. None of them
- * carries a message. They need no right on a topic that is or was granted, so its owner cannot stop
- * the client.
+ * A client names all its topics in one of these requests, or does not start if one fails. These
+ * requests carry no message. They need no right on a topic that is or was granted, so the topic's owner
+ * cannot stop the client.
  */
 const FOR_WHOLE_CLIENT: ReadonlySet<string> = new Set([
   'HEART_BEAT',
@@ -61,7 +61,7 @@ export function indexOwners<Tenant extends Pick<TenantBounds, 'prefixes'>>(
   };
 }
 
-/** How the tenant's names begin in rules. Those for a group also decide about its retry topics. */
+/** The prefixes of the tenant's names in rules. The rules for a group also cover its retry topics. */
 export function startsOfNames(
   { prefixes }: Pick<TenantBounds, 'prefixes'>,
   type: 'Topic' | 'Group',
@@ -71,7 +71,7 @@ export function startsOfNames(
   return prefixes.flatMap((prefix) => marks.map((mark) => mark + prefix));
 }
 
-/** The need with those of its actions that are open to the tenant; undefined if none is. */
+/** The need, reduced to the actions that are open to the tenant; undefined if no action is open. */
 export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need | undefined {
   if (tenant === undefined || (need.type !== 'Topic' && need.type !== 'Group')) return undefined;
   if (ownsName(tenant, need.name)) return need;

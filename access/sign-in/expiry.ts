@@ -1,6 +1,6 @@
 /**
- * Ends what a client has open when its token or certificate expires, unless it has shown a later one
- * for the same user. Bound: what has closed is dropped within `SWEEP_MS_MAX`.
+ * Ends a client's open calls or connections when its token or certificate expires, unless the client
+ * has shown a newer one for the same user. Bound: closed entries are dropped within `SWEEP_MS_MAX`.
  */
 import type { Clock } from '../../runtime/mod.ts';
 
@@ -48,7 +48,7 @@ export class Expiry<Client, Open> {
     if (endMs === Number.POSITIVE_INFINITY) this.#clients.get(client)?.delete(userName);
   }
 
-  /** The last one with which a client that has something open has signed in. */
+  /** The last token with which a client has signed in, if the client has something open. */
   findToken(client: Client, userName: string): string | undefined {
     return this.#clients.get(client)?.get(userName)?.token;
   }

@@ -1,8 +1,8 @@
 /**
  * How long the next sign-in of a user from an address must wait. Each failure adds to a debt that
- * passes with time. Servers and the dashboard each have their own pace.
+ * shrinks with time. Servers and the dashboard each have their own pace.
  *
- * Bound: pairs of address and name share `COUNTERS` debts. The salt hides which share one.
+ * Bound: pairs of address and name share `COUNTERS` debts. The salt hides which pairs share a debt.
  */
 import { createHash } from 'node:crypto';
 import { findIp } from '../../protocol/mod.ts';
@@ -22,7 +22,7 @@ export class FailedSignIns {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #pace: Pace;
-  /** By counter: when its debt will have passed. */
+  /** By counter: the time at which its debt will be 0. */
   readonly #endsMs = new Map<number, number>();
   #lastEndMs = 0;
   #salt: Buffer | undefined;
@@ -40,7 +40,7 @@ export class FailedSignIns {
     return Math.max(0, endMs - freeUntilMs);
   }
 
-  /** The result takes this failure back. */
+  /** Counts a failure. The returned function takes the failure back. */
   add(host: string, name: string): () => void {
     const { failureMs, debtMsMax = Number.POSITIVE_INFINITY } = this.#pace;
     const nowMs = this.#clock.monotonicMs();
@@ -62,7 +62,7 @@ export class FailedSignIns {
   }
 }
 
-/** One machine can choose any address of its IPv6 network, so these are one source. */
+/** One machine can choose any address of its IPv6 network, so the whole network is one source. */
 export function sourceOf(host: string): string {
   return findIp(host)?.toString('hex', 0, 8) ?? host;
 }

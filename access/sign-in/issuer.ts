@@ -1,5 +1,5 @@
 /**
- * One issuer of tokens, with its present keys. While they cannot be read, the last ones stay valid.
+ * One issuer of tokens, with its present keys. While the keys cannot be read, the last ones stay valid.
  *
  * Bound: anybody can name an unknown key, so keys are read at most once in `PAUSE_MS`. A token waits
  * for that read; if it were refused meanwhile, a stranger could keep a new key out.
@@ -18,9 +18,9 @@ import {
 import { discoverKeys } from './discovery.ts';
 import { type IssuerSettings, type Keys, parseKeys } from './issuer-file.ts';
 
-/** Of a token that its issuer has signed for this audience. Times are by the wall clock. */
+/** The claims of a token that its issuer has signed for this audience. Times are by the wall clock. */
 export interface Claims {
-  /** With the name of the issuer, as a user has it. */
+  /** Includes the name of the issuer, like the `tokenSubject` of a user. */
   readonly subject: string;
   readonly startMs: number;
   readonly endMs: number;
@@ -68,7 +68,7 @@ export class Issuer {
     void this.#refresh();
   }
 
-  /** Resolves with the claims, also of an expired token, or with what is wrong. */
+  /** Resolves with the claims, even if the token has expired, or with a text that says what is wrong. */
   async verify(token: string): Promise<Claims | string> {
     if (!this.#isStale) {
       const outcome = await this.#verifyNow(token);

@@ -1,15 +1,15 @@
 /**
- * A user without a password has a random one with a mark. Older servers take that for a password that
- * no client knows, while they would let anybody sign with an empty one.
+ * A user without a password gets a random password with a mark. Older servers treat it as a password
+ * that no client knows. With an empty password they would let anybody sign.
  */
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 
 const UNUSABLE = /^no-password:[\da-f]{48}$/;
-/** Sorts after all passwords, also unreadable ones, so it loses when equal versions are merged. */
+/** Sorts after all passwords, even unreadable ones, so it loses when equal versions are merged. */
 const WITHHELD = '\uffffwithheld:';
 
-/** Stands for a password that a broker cannot read or must not store. Random for the same reason. */
+/** Stands for a password that a broker cannot read or must not store. Random, for older servers. */
 export function makeWithheldPassword(random: Random): string {
   return WITHHELD + random.bytes(24).toString('hex');
 }
@@ -26,7 +26,7 @@ export function isUsablePassword(password: string): boolean {
   return password !== '' && !UNUSABLE.test(password);
 }
 
-/** Those with which its requests may be signed. */
+/** The passwords with which the user's requests may be signed. */
 export function passwordsOf(user: StoredUser | undefined): string[] {
   if (user === undefined || !isUsablePassword(user.password)) return [];
   const all = isWithheld(user.password) ? [] : [user.password];

@@ -1,9 +1,9 @@
 /**
- * Decides whether the requests of one connection come from the user that they name. A certificate, a
- * token or a signature proves that. No user is ever found by a subject, so whoever gives its own user
- * the subject of somebody else changes nothing for that client.
+ * Decides whether the requests of one connection come from the user that they name. The proof is a
+ * certificate, a token or a signature. Users are never found by a subject, so giving your own user the
+ * subject of another client changes nothing for that client.
  *
- * A request calls `prepare` until that returns nothing, and then `identify` without a pause.
+ * A request calls `prepare` until it returns nothing, and then `identify` without a pause.
  */
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import {
@@ -39,17 +39,17 @@ export interface Claim {
   readonly user: StoredUser | undefined;
   readonly token: string | undefined;
   readonly isSignedWith: (password: string) => boolean;
-  /** Why a right signature no longer counts. */
+  /** Why a correct signature is no longer valid. */
   readonly whyOld?: (() => string | undefined) | undefined;
-  /** For the later messages of a stream: when its first one has signed in. */
+  /** For the later messages of a stream: the time at which its first message signed in. */
   readonly atMs?: number | undefined;
 }
 
-/** Only the log gets a reason that is not told: it may say whether the user exists. */
+/** Without `isTold`, only the log gets the reason, because it may reveal whether the user exists. */
 export interface Stranger {
   readonly reason: string;
   readonly isTold?: boolean;
-  /** Its proof may be right. */
+  /** The proof was not checked, and may be right. */
   readonly isUnchecked?: boolean;
 }
 
@@ -70,7 +70,7 @@ const NO_TLS: Stranger = {
 
 export class SignIn {
   readonly peer: Peer;
-  /** The user of the last request, if that has signed in. Its next request does not wait. */
+  /** The user of the last request, if it has signed in. This user's next request does not wait. */
   userName: string | undefined;
   /** When the proof of that request expires; infinite for a password. */
   endMs = Number.POSITIVE_INFINITY;
@@ -80,12 +80,12 @@ export class SignIn {
   #isByToken = false;
   #token: CheckedToken | undefined;
   #tokenBytes: Buffer | undefined;
-  /** A wait that has ended. Good for one check, which counts as failed from the start of the wait. */
+  /** A finished wait. It allows one check, which counts as failed from the start of the wait. */
   #waited: { userName: string; waitMs: number; takeBack: () => void } | undefined;
   /** After a slowed failure, requests are refused instead of slowed, so that they do not pile up. */
   #refusesUntilMs = 0;
   #isUnchecked = false;
-  /** One that begins shortly before its certificate expires has no later certificate. */
+  /** False if the connection began shortly before its certificate expires: the client has no newer one. */
   #mayRenew: boolean;
 
   constructor(parts: SignInParts, peer: Peer) {
@@ -94,7 +94,7 @@ export class SignIn {
     this.#mayRenew = !this.#isCertificateEnding();
   }
 
-  /** Whether a request of this user must wait for its check, or has done so. */
+  /** Whether a request of this user must wait for its check, or has waited already. */
   isSlowed(userName: string): boolean {
     return this.#waited?.userName === userName || this.#waitMsOf(userName) > 0;
   }
@@ -110,7 +110,7 @@ export class SignIn {
     return sleep(clock, waitMs).then(() => void (this.#waited = { userName, waitMs, takeBack }));
   }
 
-  /** Undefined if the request is from its user. A failure counts only if it is refused. */
+  /** Undefined if the request is from its user. A failure counts only if the request is refused. */
   identify(claim: Claim, refusesStranger: () => boolean): Stranger | undefined {
     const { userName, user } = claim;
     if (userName === '') return whyNotEnabled(userName, user);
@@ -120,7 +120,7 @@ export class SignIn {
     this.userName = stranger === undefined ? userName : undefined;
     this.#endWait(userName);
     if (stranger === undefined) return undefined;
-    // A client whose token has expired must go on at once when it has the next one.
+    // A client whose token has expired must go on at once when it has the next token.
     const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
     if (mayBeGuess && refusesStranger()) this.#parts.failures.add(this.peer.remote.host, userName);
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
@@ -134,12 +134,12 @@ export class SignIn {
     if (!this.#isByToken) return true;
     const token = this.#token;
     if (token === undefined || this.#parts.tokens?.isCurrent(token, nowMs) !== true) return false;
-    // Not from Node's pool, which it would keep alive.
+    // Not from Node's pool, because this buffer would keep the pool alive.
     this.#tokenBytes ??= Buffer.alloc(Buffer.byteLength(token.text), token.text);
     return this.#tokenBytes.compare(buffer, start, end) === 0;
   }
 
-  /** True once, when its client should connect again to show its next certificate. */
+  /** Returns true once, when the client should connect again to show its next certificate. */
   takeRenewal(): boolean {
     const isByCertificate = this.#proved !== undefined && !this.#isByToken;
     if (!isByCertificate || !this.#mayRenew || !this.#isCertificateEnding()) return false;
@@ -211,7 +211,7 @@ export class SignIn {
     return reason === undefined ? undefined : { reason, isTold: true };
   }
 
-  /** Like the next, returns when the proof expires. */
+  /** Like the next method, returns the time at which the proof expires. */
   #byCertificate({ atMs = this.#parts.clock.wallMs() }: Claim, subject: string): number | Stranger {
     const { names = [], endMs = 0 } = this.peer.tls ?? {};
     if (names.includes(subject)) return atMs < endMs ? endMs : expired('certificate', atMs - endMs);
@@ -240,7 +240,7 @@ export class SignIn {
   }
 }
 
-/** The texts keep the key words of RocketMQ's, which applications look for. */
+/** The texts keep the key words of RocketMQ's texts, because applications look for them. */
 export function whyNotEnabled(
   userName: string,
   user: StoredUser | undefined,

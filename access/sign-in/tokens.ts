@@ -16,9 +16,9 @@ export interface TokenSettings {
 export interface CheckedToken {
   readonly text: string;
   readonly issuerName: string;
-  /** A text says what is wrong with it. */
+  /** The claims, or a text that says what is wrong with the token. */
   readonly outcome: Claims | string;
-  /** It counts only while this is the generation of all issuers and keys. */
+  /** The outcome is valid only while the issuers and keys still have this generation. */
   readonly generation: number;
   readonly checkedMs: number;
 }
@@ -66,7 +66,7 @@ export class Tokens {
     return typeof outcome !== 'string' || Math.abs(nowMs - checkedMs) < REFUSAL_MS;
   }
 
-  /** `last` is what the same connection has got before. */
+  /** `last` is the previous result for the same connection. */
   check(
     text: string,
     issuerName: string,
@@ -80,7 +80,7 @@ export class Tokens {
   }
 
   async #verify(given: string, issuerName: string): Promise<CheckedToken> {
-    // A copy, because a part of a string keeps all of that alive.
+    // A copy, because a part of a string keeps the whole string alive.
     const text = structuredClone(given);
     const generation = this.#generation;
     const outcome =

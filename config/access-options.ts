@@ -5,7 +5,7 @@ const whitelist = { fallback: '', pattern: /^[\w.,;\s]*$/, expected: 'a list wit
 const folder = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
 const RANGE = String.raw`[\da-fA-F.:]+(?:/\d{1,3})?`;
 
-/** As the user of the servers, it keeps an open broker from telling passwords. */
+/** With this value as the user of the servers, an open broker does not reveal passwords. */
 export const NO_USER = '{}';
 
 export const accessOptions = {
@@ -55,7 +55,7 @@ export const accessOptions = {
   }),
 } as const;
 
-/** Of brokers and proxies. */
+/** Options of brokers and proxies. */
 export const tokenOptions = {
   tokenIssuersPath: text({
     ...folder,

@@ -26,7 +26,7 @@ export interface SettingsPlace {
 export type SettingsOutcome =
   /** `unkept` is the reason why a restart will undo the changes; absent if it will not. */
   | (Updated & { readonly unkept?: string })
-  /** With the name of the failure that the sender gets. */
+  /** `refused` names the failure that the sender gets. */
   | {
       readonly refused: 'InternalError' | 'NoPermission' | 'InvalidParameter';
       readonly message: string;

@@ -21,5 +21,5 @@ export class ConfigError extends Error {
   }
 }
 
-/** Reading ends after this many, because the hint for each unknown key takes time. */
+/** Reading ends after this many problems, because the hint for each unknown key takes time. */
 export const PROBLEMS_MAX = 200;

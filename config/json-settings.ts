@@ -3,8 +3,8 @@ import { decodeFile } from './file-encoding.ts';
 import type { FileReading, SettingsFile } from './settings-file.ts';
 
 /**
- * RocketMQ's parser allows comments, and a comma before the closing brace. A text or a comment
- * without an end matches too, or else the search would begin again at each character of it.
+ * RocketMQ's parser allows comments, and a comma before the closing brace. An unterminated text or
+ * comment matches too, or else the search would begin again at each of its characters.
  */
 const COMMENTS = /\/\/.*|\/\*[^]*?\*\/|("(?:[^"\\]|\\.)*"?|\/\*[^]*)/g;
 const LAST_COMMA = /,(?=\s*\}\s*$)/;
@@ -46,7 +46,7 @@ function findLines(source: string): Map<string, number> | undefined {
   return lines;
 }
 
-/** The object, or why there is none. */
+/** Returns the object, or a text that says why it cannot be read. */
 function parseObject(source: string): Record<string, unknown> | string {
   if (source.trim() === '') return {};
   try {

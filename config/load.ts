@@ -195,7 +195,7 @@ function fromAssignments<T extends Options>(
         isForRocketmq,
       };
     }
-    // A shell may have cut it from a value with blanks.
+    // A shell may have split this word off a value with blanks, such as a password.
     const shown = isKnown(schema, assignment) || FILE_NAME.test(assignment) ? assignment : HIDDEN;
     if (isForRocketmq && shown === HIDDEN && !LIKE_FILE.test(assignment)) {
       return { key: assignment, raw: '', place, isForRocketmq };

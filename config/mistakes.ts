@@ -1,6 +1,6 @@
 /**
- * RocketMQ starts with unknown keys and with values that it cannot read. So do we, with a warning,
- * unless the line seems meant to close the server or to keep its data (ADR 46).
+ * RocketMQ starts even with unknown keys and with values that it cannot read. So do we, with a warning,
+ * unless the line seems meant to restrict access or to keep data (ADR 46).
  */
 import { isDerived, type Option, type Options } from './options.ts';
 import {
@@ -15,7 +15,7 @@ import type { Schema } from './schema.ts';
 
 type Keys = Pick<Schema<Options>, 'role' | 'options' | 'elsewhere' | 'isRoleOfRocketmq'>;
 
-/** The options that must not be passed over, and why. */
+/** The options whose mistakes must not be ignored, and why. */
 const GUARDED: readonly (readonly [RegExp, string])[] = [
   [/^(?:tls|acl|auth)|Tls|TLS|Acl|ACL|Auth|(?:Cert|Key|User)Path$/, OPEN],
   [/^(?:bindAddress|managementAddress|metricsPromExporterHost|proxyProtocolSenders)$/, OPEN],
@@ -27,7 +27,7 @@ const GUARDED: readonly (readonly [RegExp, string])[] = [
   [/^(?:diskSpaceCleanForciblyRatio|timerWheelEnable|enableLmq)$/, LOSS],
 ];
 
-/** The default of these keeps more data than a lower number. */
+/** For these options, the default keeps more data than a lower number does. */
 const KEEPING = new Set(['fileReservedTime', 'diskSpaceCleanForciblyRatio']);
 
 /** Begins like a number, and is no IP address. */
@@ -79,7 +79,7 @@ function riskOf({ options, elsewhere }: Keys, key: string): string | undefined {
   return GUARDED.find(([form]) => form.test(key))?.[1] ?? (isRefused ? LOSS : undefined);
 }
 
-/** Whether the server does what the line means, although it does not follow it. */
+/** Whether the server behaves as the line intends, although it ignores the line. */
 function holdsAnyway(schema: Keys, key: string, value: string, isMisspelt: boolean): boolean {
   const option = ownMember(schema.options, key);
   if (option === undefined) return readSetting(schema, key, value).kind === 'as it is';

@@ -1,4 +1,4 @@
-/** "Did you mean …?": finds the name that a misspelt one was probably meant to be. */
+/** "Did you mean …?": finds the name that was probably meant by a misspelt name. */
 
 /** The most similar of `names`, if at most about one letter in four differs. */
 export function findNearest(name: string, names: Iterable<string>): string | undefined {
@@ -20,7 +20,7 @@ export function findNearest(name: string, names: Iterable<string>): string | und
 
 const letterCounts = new Int32Array(128);
 
-/** The letters of `from` that `to` lacks. Each needs an edit, and they are much faster to count. */
+/** Counts the letters of `from` that `to` lacks. This is a fast lower bound of the edit distance. */
 function countMissing(from: string, to: string): number {
   letterCounts.fill(0);
   for (let at = 0; at < to.length; at++) (letterCounts[to.charCodeAt(at) % 128] as number)++;

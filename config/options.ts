@@ -53,7 +53,7 @@ export interface Option<T> {
   readonly schema: Readonly<Record<string, unknown>>;
   read(raw: string): Reading<T>;
   print(value: T): string;
-  /** For paths: turns the text that was read into the one that holds on this machine. */
+  /** For paths: turns the text that was read into the path on this machine. */
   readonly settle?: (value: string, host: Host) => string;
 }
 
@@ -139,7 +139,7 @@ export function paths(row: Row<string>): Option<string> {
 }
 
 function absolutePath(given: string, { homeFolder, workingFolder = homeFolder }: Host): string {
-  // Behind a link, `..` does not lead to where the text suggests.
+  // An absolute path is not normalized: after a link, `..` does not lead where the text suggests.
   if (given.startsWith('/')) return given.replace(/(?<!\/)\/+$/, '') || '/';
   return posix.resolve(workingFolder, given);
 }

@@ -10,7 +10,7 @@ interface Cost {
   readonly p: number;
 }
 
-/** It needs 16 MiB, which a small container can spare. */
+/** This cost needs 16 MiB, which a small container can spare. */
 const USUAL_COST: Cost = { N: 16_384, r: 8, p: 5 };
 const KEY_BYTES = 32;
 const MEMORY_BYTES_MAX = 64 * 1024 * 1024;
@@ -23,7 +23,7 @@ export function hashPassword(password: string, salt: Buffer, cost = USUAL_COST):
   return ['scrypt', cost.N, cost.r, cost.p, ...texts].join(':');
 }
 
-/** False also if a check would need too much time or memory. */
+/** Also returns false if a check would need too much time or memory. */
 export function isPasswordHash(text: string): boolean {
   return findParts(text) !== undefined;
 }

@@ -54,7 +54,7 @@ function describeUnknown(
   raw: string,
   mayBeNote: boolean,
 ): string {
-  // A key without effect would end the refusal, but not the risk.
+  // Suggest only options for a risky key: a key without effect would end the refusal, but not the risk.
   const nearest =
     riskOfWords(key, raw) === undefined
       ? findMeantKey(schema, key)

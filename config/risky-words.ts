@@ -34,7 +34,7 @@ export function riskOfWords(key: string, raw: string): string | undefined {
   return rule?.[2] ?? (KEEPING_VALUE.test(value) ? LOSS : undefined);
 }
 
-/** Without the comment, the quotes and the last sign that other languages have. */
+/** The value without a comment, quotes, or a final `;` or `,`, as other languages have them. */
 export function bareValue(raw: string): string {
   return raw
     .replace(/(?:#|(?:^|\s)\/\/)[^]*/, '')

@@ -8,8 +8,9 @@ import type { Option, Options } from './options.ts';
 export const HIDDEN = '******';
 
 /**
- * Harmless keys with texts, for callers that have no table of options: tools show the settings of
- * other servers, and RocketMQ's tell all of theirs. A test compares it with the tables.
+ * Harmless keys with text values, for callers that have no table of options: tools show the settings of
+ * other servers, and RocketMQ's servers report all their settings. A test compares this set with the
+ * tables.
  */
 const HARMLESS: ReadonlySet<string> = new Set(
   `

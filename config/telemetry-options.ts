@@ -1,4 +1,4 @@
-/** Options of the export to an OpenTelemetry collector. Those of metrics have RocketMQ's names. */
+/** Options of the export to an OpenTelemetry collector. The options for metrics have RocketMQ's names. */
 import type { Address } from '../runtime/mod.ts';
 import { flag, integer, lenient, number, type Option, oneOf, secret, text } from './options.ts';
 
@@ -6,8 +6,8 @@ const FILE = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path
 const URL_FORM = /^(?:(?:(https?):\/\/)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?\/?)?$/;
 
 /**
- * Undefined if `url` is empty or invalid. Without a scheme it is `https`, as in RocketMQ. Only the
- * lookup judges the host, so a server starts with each endpoint that a manifest may have.
+ * Undefined if `url` is empty or invalid. The default scheme is `https`, as in RocketMQ. Only the
+ * lookup checks the host, so a server starts with every endpoint that a manifest allows.
  */
 export function parseTarget(url: string): { isSecure: boolean; address: Address } | undefined {
   const [, scheme, name, ip, digits] = URL_FORM.exec(url) ?? [];

@@ -119,7 +119,7 @@ function pemFile({ doc }: { readonly doc: string }): Option<string> {
   };
 }
 
-/** Other names are left out, which allows less. But an empty list would allow all. */
+/** Unknown names are left out, which allows less. But an empty list would allow everything. */
 function namesFrom(
   known: readonly string[],
   row: { readonly expected: string; readonly doc: string },

@@ -60,7 +60,7 @@ function whyFixed<T extends Options>(
 ): string | undefined {
   const option = options[key];
   if (reading.kind !== 'value' || option === undefined || option.live) return undefined;
-  // A secret is printed as empty, so an empty one is no change.
+  // A secret is printed as empty, so an empty value is not a change.
   if (option.type === 'secret' && reading.value !== '' && reading.value !== config[key]) {
     return `${key} is read at start only: change it in the file, and restart`;
   }
@@ -69,7 +69,7 @@ function whyFixed<T extends Options>(
   return `${key} is read at start only: it stays "${shown}" until a restart`;
 }
 
-/** A value that comes back as it was shown is no change. */
+/** A value that comes back as it was shown is not a change. */
 function isCurrent(
   key: string,
   option: Option<unknown>,

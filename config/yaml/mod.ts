@@ -1,3 +1,3 @@
-/** Reading and writing YAML. It has its own door, so that servers without such files do not load the library. */
+/** Reads and writes YAML. A separate module, so that servers without YAML do not load the library. */
 export { formatYaml } from './format.ts';
 export { describeYamlError, parseYaml } from './parse.ts';

@@ -21,7 +21,7 @@ import {
 
 /** A pod template, the deepest usual value, has about fifteen levels. */
 const LEVELS_MAX = 64;
-/** The values that a document may have for each character of its text, with those of its aliases. */
+/** The most values that a document may have for each character of its text, with aliases expanded. */
 const GROWTH_MAX = 100;
 /** A long text counts as several values. */
 const CHARACTERS_PER_VALUE = 64;
@@ -33,7 +33,7 @@ const KINDS: Partial<Record<ErrorCode, string>> = {
 };
 
 interface ParsedYaml {
-  /** Use only those without `errors`. The message of an error may quote a password; its code does not. */
+  /** Use only documents without `errors`. An error's message may quote a password; its code does not. */
   readonly documents: readonly Document.Parsed[];
   readonly lines: LineCounter;
 }
@@ -96,7 +96,7 @@ interface Measured {
 
 class Walk {
   readonly #anchors = new Map<string, Measured>();
-  /** The nodes that the walk is in. */
+  /** The nodes that enclose the current node of the walk. */
   readonly #open = new Set<Measured>();
 
   measure(node: unknown, level: number): Measured {

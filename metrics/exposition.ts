@@ -22,7 +22,7 @@ const NOTHING = Buffer.alloc(0);
 
 export interface Exposition {
   readonly contentType: string;
-  /** The parts of the page, each produced on demand and valid until the next. Many are empty. */
+  /** The parts of the page. Each is produced on demand and valid until the next part. Many are empty. */
   print(): AsyncIterable<Buffer>;
 }
 

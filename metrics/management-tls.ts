@@ -1,4 +1,4 @@
-/** TLS on the management ports. It shares each port with plain HTTP, which the probes use. */
+/** TLS on the management ports. TLS shares each port with plain HTTP, which the probes use. */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
@@ -56,7 +56,7 @@ export class ManagementTls {
     return this.#below.get(socket) ?? socket;
   }
 
-  /** Why this client gets no metrics; undefined if it does. */
+  /** Why this client gets no metrics; undefined if it gets them. */
   whyRefused(socket: Socket): string | undefined {
     if (!this.#below.has(socket)) return this.#isEnforced ? 'expected https' : undefined;
     if (!this.#verifiesClients) return undefined;
@@ -71,7 +71,7 @@ export class ManagementTls {
       requestCert: this.#verifiesClients,
       rejectUnauthorized: false,
     });
-    // Undocumented, but the only report of a broken record. Node would buffer all that follows it.
+    // Undocumented, but the only report of a broken record. Node would buffer all input after it.
     secure.on('_tlsError', () => secure.destroy());
     this.#below.set(secure, socket);
     return secure;

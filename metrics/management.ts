@@ -14,7 +14,7 @@ const TEXT = 'text/plain; charset=utf-8';
 const CONNECTIONS_MAX = 64;
 /** How long a scrape works before the process serves others. */
 const TURN_MS = 2;
-/** In `Accept-Encoding`, unless its weight is 0. */
+/** Matches gzip in `Accept-Encoding`, unless its weight is 0. */
 const GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
 export interface ManagementOptions {
@@ -135,8 +135,8 @@ function listen(
 }
 
 /**
- * A new connection replaces the oldest idle one, so that no client can lock the probes out. Returns
- * a function that ends them all.
+ * A new connection replaces the oldest idle connection, so that no client can lock the probes out.
+ * Returns a function that ends all connections.
  */
 function limitConnections(server: Server, tls: ManagementTls | undefined): () => void {
   const [idle, busy] = [new Set<Socket>(), new Set<Socket>()];

@@ -136,7 +136,7 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
     }
   }
 
-  /** All counted and observed series, and a pause for work that gave none. */
+  /** Yields all counted and observed series, and a pause for work that gave no series. */
   *steps(): Generator<Reading | Pause> {
     for (const { labels, series } of this.read()) {
       yield { labels, value: series instanceof HistogramSeries ? series : series.value };

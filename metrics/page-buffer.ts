@@ -19,7 +19,7 @@ export class FixedText {
     this.bytes = Buffer.byteLength(text);
     const padded = Buffer.alloc(this.bytes + WORD_BYTES);
     padded.write(text);
-    // The bits of a NaN may change, but no UTF-8 text reads as one in this byte order.
+    // The bits of a NaN may change, but no UTF-8 text reads as a NaN in this byte order.
     for (let at = 0; at < this.bytes; at += WORD_BYTES) this.words.push(padded.readDoubleLE(at));
   }
 }
@@ -90,7 +90,7 @@ export class PageBuffer {
     buffer[this.length++] = NEWLINE;
   }
 
-  /** Adds bytes that it already has. */
+  /** Appends a copy of bytes that are already in the buffer. */
   repeat(start: number, end: number): void {
     this.#reserve(end - start);
     this.#buffer.copyWithin(this.length, start, end);
@@ -104,7 +104,7 @@ export class PageBuffer {
     return bytes;
   }
 
-  /** Also keeps room for the rest of a last word. */
+  /** Also reserves room for the excess bytes of a last word. */
   #reserve(bytes: number): void {
     if (this.length + bytes + WORD_BYTES > this.#capacity) this.#grow(bytes);
   }

@@ -6,7 +6,7 @@ import { PageBuffer } from './page-buffer.ts';
 import type { MetricsRegistry } from './registry.ts';
 import { writeMetrics } from './text.ts';
 
-/** Series per part. One may take a tenth of a millisecond if its value is read from the log. */
+/** Series per part. A series may take a tenth of a millisecond if its value is read from the log. */
 export const PART_SERIES = 200;
 /** Line ends in values of labels are escaped, so this only occurs at the start of a metric. */
 const HEAD = '\n# HELP ';

@@ -18,7 +18,7 @@ export interface Family {
   readonly doc: string;
   readonly labels: readonly string[];
   readonly samples: () => Iterable<Sample>;
-  /** The series, and a pause for work that gave none. */
+  /** Yields the series, and a pause for work that gave no series. */
   readonly steps: () => Iterable<Reading | Pause>;
 }
 

@@ -9,7 +9,7 @@ export interface Row<K extends Kind, Label extends string> {
   readonly kind: K;
   readonly doc: string;
   readonly labels: readonly Label[];
-  /** Upper bounds of a histogram's buckets, ascending. The last bucket has none. */
+  /** Upper bounds of a histogram's buckets, ascending. The last bucket has no bound. */
   readonly bounds: readonly number[];
 }
 

@@ -9,7 +9,7 @@ import type { HistogramSeries } from './series.ts';
 interface FirstLabel {
   readonly name: string;
   readonly value: string;
-  /** From the separator to the opening quote, and to the closing one. */
+  /** The text from the separator to the opening quote, and the text up to the closing quote. */
   readonly start: FixedText;
   readonly whole: FixedText;
 }
@@ -40,12 +40,12 @@ export function* writeMetrics(
 class FamilyLines {
   readonly #page: PageBuffer;
   readonly #name: FixedText;
-  /** All labels of a series that has none of its own. */
+  /** All labels of a series that has no labels of its own. */
   readonly #alone: FixedText;
   /** The end of a line's labels, with the space before its value. */
   readonly #endText: string;
   readonly #end: FixedText;
-  /** The same for each bucket of a histogram. */
+  /** The end of the labels for each bucket of a histogram. */
   #bucketEnds: readonly FixedText[] | undefined;
   readonly #firstLabels: FirstLabel[] = [];
 

@@ -38,7 +38,7 @@ const PATHS = {
   spans: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
 };
 const HEADER = /^([\w.-]+) *: *([!-~](?:[ -~]*[!-~])?)$/;
-/** The client sets these itself, or HTTP/2 forbids them. */
+/** The client sets these headers itself, or HTTP/2 forbids them. */
 const OWN_HEADER = /^(?:grpc-.*|te|host|content-(?:type|length)|(?:proxy-)?connection|upgrade)$/;
 const HEADERS_BYTES_MAX = 8192;
 const REASON_LENGTH_MAX = 300;
@@ -69,7 +69,7 @@ export class Collector {
     this.#wrongHeaders = new SampledWarning(runtime, 'Left out headers for the collector');
   }
 
-  /** Whether it has a connection now. */
+  /** Resolves with whether there is a connection to the collector now. */
   async reach(): Promise<boolean> {
     try {
       await this.#client.connect(this.#destination.timeoutMs);

@@ -1,6 +1,6 @@
 /**
  * Sends all metrics to a collector at each interval, and once more at the stop. One request is in
- * memory at a time. An export ends at its first failed request, and the next begins only after it.
+ * memory at a time. An export ends at its first failed request. Exports never overlap.
  */
 import type { ConfigOf, metricExportOptions } from '../config/mod.ts';
 import type { MetricsRegistry } from '../metrics/mod.ts';
@@ -23,7 +23,7 @@ export class MetricExport {
   #running: Promise<void> | undefined;
   #isStopped = false;
 
-  /** Undefined if it is switched off. Throws a `TlsError` if the file of authorities is unusable. */
+  /** Undefined if the export is off. Throws a `TlsError` if the file of authorities is unusable. */
   static of(
     runtime: Runtime,
     settings: MetricSettings,
@@ -34,7 +34,7 @@ export class MetricExport {
     if (settings.metricsGrpcExporterTarget !== '') {
       return new MetricExport(runtime, settings, registry, source);
     }
-    // RocketMQ starts too.
+    // Only a warning, because RocketMQ starts with this setting too.
     runtime.log.warn('Exports no metrics: metricsGrpcExporterTarget is empty; expected a URL');
     return undefined;
   }
@@ -67,7 +67,7 @@ export class MetricExport {
     this.#timer = this.#runtime.clock.every(this.#intervalMs, () => void this.#run());
   }
 
-  /** No metric is read after it has resolved. */
+  /** No metric is read after this call has resolved. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
     const last = Promise.resolve(this.#running).then(() => this.#run());

@@ -10,7 +10,7 @@ import { OtlpWriter, type Source, TAG } from './otlp.ts';
 
 /** Collectors refuse requests above 4 MiB by default. */
 const REQUEST_BYTES = 1024 * 1024;
-/** A quarter of a millisecond, or more if the values are read from the log. */
+/** A slice takes a quarter of a millisecond, or more if the values are read from the log. */
 const SERIES_PER_SLICE = 100;
 const BASELINES_PER_SLICE = 5000;
 /** Twice the series that a metric can have. */
@@ -34,7 +34,7 @@ export interface PointOptions {
   readonly nowMs: () => number;
 }
 
-/** What was exported last of a series: its value, or its sum and the counts of its buckets. */
+/** The last exported state of a series: its value, or its sum and the counts of its buckets. */
 interface Baseline {
   readonly values: readonly number[];
   readonly atMs: number;
@@ -111,7 +111,7 @@ export class MetricPoints {
     return history;
   }
 
-  /** Encodes them behind the request so far, and takes them away again. */
+  /** Encodes the shared labels after the request so far, and then removes them from the writer. */
   #encodeShared({ kind, labels: own }: Family): Buffer {
     const writer = this.#writer;
     const { at } = writer;
@@ -185,7 +185,7 @@ export class MetricPoints {
   }
 }
 
-/** RocketMQ's Prometheus names are its OTLP names followed by the unit. Ours stay as they are. */
+/** RocketMQ's Prometheus names are its OTLP names followed by the unit. Gantry's names stay the same. */
 function nameOf(shown: string): readonly [name: string, unit: string] {
   const [, name = shown, unit = ''] = /^(rocketmq_.*)_(bytes|(?:milli)?seconds)$/.exec(shown) ?? [];
   return IRREGULAR[shown] ?? [name, unit];
@@ -212,7 +212,7 @@ function advance({ baselines, round, sinceMs }: History, key: string, now: Basel
   return { values: isNew ? now.values : values, atMs: before?.atMs ?? sinceMs };
 }
 
-/** A metric keeps its type of value: RocketMQ's are whole numbers, ours may have fractions. */
+/** A metric keeps its type of value. RocketMQ's metrics are whole numbers, Gantry's may have fractions. */
 function writeNumber(writer: OtlpWriter, { name }: Family, value: number): void {
   const isWhole = name.startsWith('rocketmq_');
   writer.varint(isWhole ? TAG.number.int : TAG.number.double);

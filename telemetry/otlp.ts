@@ -135,8 +135,8 @@ export class OtlpWriter extends WireWriter {
   }
 
   /**
-   * Begins a request whose items follow. Returns the function that ends it. Its result is valid
-   * until the writer is used again.
+   * Begins a request whose items follow. Returns a function that ends the request and gives its bytes,
+   * which are valid until the writer is used again.
    */
   beginRequest(source: Source, scope: { name: string; schemaUrl?: string }): () => Buffer {
     const ofResource = this.begin(TAG.request.ofResource);

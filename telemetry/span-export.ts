@@ -1,7 +1,7 @@
 /**
- * Decides which messages get spans, and sends the spans to a collector. Nobody waits for it: what
- * exceeds the limit of a second, what does not fit into the queue, and what the collector does not
- * take is dropped and counted.
+ * Decides which messages get spans, and sends the spans to a collector. Nobody waits for the export. A
+ * span is dropped and counted if it exceeds the limit per second, does not fit into the queue, or is
+ * not accepted by the collector.
  *
  * Bounds: `QUEUE_BYTES_MAX` of encoded spans, and one request.
  */
@@ -31,10 +31,10 @@ export interface TracedMessage {
 }
 
 export interface Span {
-  /** The name of the span is this and the topic. */
+  /** The name of the span is this operation and the topic. */
   readonly operation: string;
   readonly message: TracedMessage;
-  /** Whether it covers the work for a request. */
+  /** Whether the span covers the work for a request. */
   readonly isRequest?: boolean;
   readonly startMs: number;
   readonly endMs: number;
@@ -47,8 +47,8 @@ export interface Span {
 }
 
 /**
- * `arrival`: a message that a client sends. It may use half of the limit, so that the later spans of
- * messages that have a first one are not crowded out.
+ * `arrival`: a message that a client sends. Arrivals may use only half of the limit, to leave room for
+ * the later spans of messages that are already traced.
  */
 export type Stage = 'arrival' | 'later';
 
@@ -65,7 +65,7 @@ const STOP_MS = 1000;
 const REQUEST_SPANS_MAX = 512;
 /** About eight seconds at the default limit. */
 const QUEUE_BYTES_MAX = 4 * 1024 * 1024;
-/** For texts of clients. So a request stays below a collector's limit of 4 MiB. */
+/** The limit for texts of clients, so that a request stays below a collector's limit of 4 MiB. */
 const TEXT_LENGTH_MAX = 255;
 const KEYS_MAX = 4;
 
@@ -81,7 +81,7 @@ export class SpanExport {
   readonly #queue: Buffer[] = [];
   #queueBytes = 0;
   #spansOfSecond = 0;
-  /** Runs only after a span. */
+  /** This timer runs only after a span. */
   #second: Timer | undefined;
   #sending: Promise<void> | undefined;
   #isStopped = false;
@@ -107,8 +107,8 @@ export class SpanExport {
   }
 
   /**
-   * The context in `bytes[start, end)` if its message gets a span now; then it counts towards the
-   * limit. Otherwise nothing is allocated.
+   * Returns the context in `bytes[start, end)` if its message gets a span now, and counts the span
+   * towards the limit. Otherwise nothing is allocated.
    */
   admitBytes(bytes: Buffer, start: number, end: number, stage: Stage): TraceContext | undefined {
     if (!isSampled(bytes, start, end, this.#settings.tracingRatio)) return undefined;
@@ -119,14 +119,14 @@ export class SpanExport {
     return context;
   }
 
-  /** The same for a context in `properties`. */
+  /** Like `admitBytes`, for a context in `properties`. */
   admit(properties: PropertyLookup, stage: Stage): TraceContext | undefined {
     const text = findContextText(properties);
     if (text === undefined) return undefined;
     return this.admitBytes(this.#text, 0, this.#text.write(text), stage);
   }
 
-  /** The same for a further span of a context that was admitted before. */
+  /** Like `admit`, for a further span of a context that was admitted before. */
   admitAgain(): boolean {
     if (!this.#hasRoom('later')) return false;
     this.#count();
@@ -134,7 +134,7 @@ export class SpanExport {
   }
 
   /**
-   * The keys to export. There are some only on request, because keys may name people. They are
+   * The keys to export. Keys are exported only if configured, because they may name people. They are
    * copies, because a slice would keep the whole text in memory while its span is open.
    */
   keysOf(properties: PropertyLookup): string[] | undefined {

@@ -16,13 +16,13 @@ export interface Bucket {
   /** Undefined if there is no such object. */
   find(key: string): Promise<Buffer | undefined>;
   /**
-   * Like `find`, for a range that begins inside the object. It has fewer bytes if the object ends.
-   * The caller may change and free them.
+   * Like `find`, for a range that begins inside the object. The result is shorter if the object ends
+   * earlier. The caller may change and free the bytes.
    */
   findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined>;
-  /** `bytes` belongs to the caller again when it has settled. */
+  /** `bytes` belongs to the caller again when the promise has settled. */
   write(key: string, bytes: Buffer): Promise<void>;
-  /** Fine if there is no such object. */
+  /** A missing object is not an error. */
   remove(key: string): Promise<void>;
 }
 

@@ -1,7 +1,7 @@
 /** Checks where the keys of a bucket come from. No source has a default, and none replaces another. */
 import { BucketError } from './bucket.ts';
 
-/** What does not apply is empty or left out. */
+/** Settings that do not apply are empty or left out. */
 export interface KeySettings {
   /** A folder with `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and perhaps `AWS_SESSION_TOKEN`. */
   readonly credentialsPath: string;
@@ -20,7 +20,7 @@ export type KeyService = { readonly url: URL; readonly tokenPath: string } & (
 export type KeySource = { readonly kind: 'files'; readonly folder: string } | KeyService;
 
 const ENDPOINT = /^https?:\/\/[\w.:[\]-]+(?:\/[\w./-]*)?$/;
-/** Messages name the token file, so they would show a token in its place. */
+/** Messages name the token file, so they would show a token that was given instead of the path. */
 const TOKEN = /eyJ[\w-]+\.eyJ/;
 /** Loopback, and the two addresses that the agent of EKS has on each node. */
 const SAME_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\]|169\.254\.170\.23|\[fd00:ec2::23\])$/;
@@ -48,7 +48,7 @@ export function keySourceOf(settings: KeySettings, storage: URL): KeySource {
 }
 
 function urlOf(endpoint: string, storage: URL): URL {
-  // The message does not quote it, because it may have a password.
+  // The message does not quote the endpoint, because it may contain a password.
   if (!ENDPOINT.test(endpoint) || !URL.canParse(endpoint)) {
     refuse('expected an endpoint with http:// or https://, a host, and perhaps a port and a path');
   }

@@ -17,7 +17,7 @@ export class RenewedKeys {
   #renewAtMs = 0;
   #renewal: Promise<Keys> | undefined;
 
-  /** Reads the files, so that a missing one is reported before any request. */
+  /** Reads the files, so that a missing file is reported before any request. */
   constructor(parts: KeyParts, source: KeySource) {
     this.#parts = parts;
     this.#source = source;

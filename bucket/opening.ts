@@ -15,7 +15,7 @@ export interface BucketSettings extends KeySettings {
   readonly region: string;
   /** Whether the bucket is named in the host name, and not in the path. */
   readonly isVirtualHost: boolean;
-  /** A PEM file of authorities; empty for those that Node trusts. */
+  /** A PEM file of authorities. If empty, the authorities that Node trusts are used. */
   readonly trustCertPath: string;
   /** Refused keys are reported within seconds, for a caller that repeats failed requests itself. */
   readonly failsFast?: boolean;
@@ -55,7 +55,7 @@ function urlsOf({ endpoint, bucket, isVirtualHost }: BucketSettings): {
   url: string;
   virtualUrl: string;
 } {
-  // The message does not quote it, because it may have a password.
+  // The message does not quote the endpoint, because it may contain a password.
   if (!ENDPOINT.test(endpoint) || !URL.canParse(endpoint)) {
     throw new BucketError(
       'Cannot use the endpoint: expected http:// or https://, a host and perhaps a port',

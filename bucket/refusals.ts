@@ -77,7 +77,7 @@ const ROWS: readonly (readonly [codes: RegExp, remedy: string, reaction?: Reacti
 ];
 
 export function refusalOf(answer: HttpAnswer): Refusal {
-  // Aliyun says AccessDenied at the endpoint of another region, and names the right one.
+  // At another region's endpoint, Aliyun says AccessDenied and names the right endpoint.
   const isElsewhere = codeOf(answer) === 'AccessDenied' && textOf(answer, 'Endpoint') !== '';
   const code = isElsewhere ? 'PermanentRedirect' : codeOf(answer);
   const [, remedy = remedyByStatus(answer), reaction = 'give up'] =
@@ -102,7 +102,7 @@ export function showAnswer(answer: HttpAnswer): string {
   return `the server answers ${answer.status} ${codeOf(answer)}`.trimEnd();
 }
 
-/** Empty if there is none. The agent of pod identity answers with `[request]: (Code): text`. */
+/** The error code, or empty. The agent of pod identity answers with `[request]: (Code): text`. */
 export function codeOf(answer: HttpAnswer): string {
   const [, ofAgent] = /^\[[\w-]*\]: \((\w+)\): /.exec(answer.body.toString('latin1', 0, 200)) ?? [];
   return /^[\w.]{1,64}$/.exec(ofAgent ?? textOf(answer, 'Code'))?.[0] ?? '';

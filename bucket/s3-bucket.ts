@@ -27,7 +27,7 @@ const RETRY_PAUSES_MS = [200, 1000, 3000];
 const THROTTLED_PAUSES_MS = [200, 500, 1000, 2000, 4000, 8000];
 /** A restore must not lose hours of work because the kubelet takes a minute to bring new keys. */
 const KEY_PAUSES_MS = [...RETRY_PAUSES_MS, 10_000, 20_000, 30_000, 60_000];
-/** A consumer waits for a part, and another connection mostly answers at once. By attempt. */
+/** The silence allowed in each attempt. A consumer waits, and a new connection mostly answers at once. */
 const PART_SILENT_MS = [2000, 4000, 8000, 16_000];
 const IDLE_CONNECTIONS_MAX = 64;
 const NO_BODY = Buffer.alloc(0);
@@ -36,9 +36,9 @@ const NO_BODY = Buffer.alloc(0);
 type PageParameter = 'continuation-token' | 'marker';
 
 export interface Account {
-  /** Of the bucket. */
+  /** The URL of the bucket. */
   readonly url: string;
-  /** The same with the bucket in the host name, for servers that refuse it in the path. */
+  /** The URL with the bucket in the host name, for servers that refuse the bucket in the path. */
   readonly virtualUrl: string;
   /** Empty, or ends with a slash. */
   readonly folder: string;
@@ -54,7 +54,7 @@ export class S3Bucket implements Bucket {
   readonly #http: HttpClient;
   #url: string;
   #pageParameter: PageParameter = 'continuation-token';
-  /** Before that, refused keys are a mistake in the settings, which is reported at once. */
+  /** Before the first success, refused keys are a mistake in the settings, and are reported at once. */
   #hasSucceeded = false;
 
   constructor(parts: KeyParts, account: Account) {
@@ -129,7 +129,7 @@ export class S3Bucket implements Bucket {
     return undefined;
   }
 
-  /** It knows no session tokens. Without keys, it leaves its requests unsigned. */
+  /** The library knows no session tokens. Without keys, it leaves its requests unsigned. */
   #lister(): S3mini {
     return new S3mini({
       accessKeyId: '',
@@ -163,7 +163,7 @@ export class S3Bucket implements Bucket {
         if (pauseMs === undefined) {
           throw new BucketError(`Cannot ${verb} ${url}/${whole}: ${message}`);
         }
-        // Requests that have failed together do not come again together.
+        // The random part keeps requests that have failed together from being repeated together.
         await sleep(runtime.clock, pauseMs + runtime.random.below(pauseMs / 2), signal);
       }
     }
@@ -179,7 +179,7 @@ export class S3Bucket implements Bucket {
     return new Response(answer.body);
   }
 
-  /** If the keys are refused and their source has other ones, those get one try. */
+  /** If the keys are refused and their source has new keys, the request is tried once with the new keys. */
   async #sendSigned(request: HttpRequest): Promise<HttpAnswer> {
     const { clock } = this.#parts.runtime;
     const send = async (keys: Keys): Promise<HttpAnswer> =>
@@ -201,7 +201,7 @@ export class S3Bucket implements Bucket {
   }
 }
 
-/** The library takes a page without a token for the last one. */
+/** The library treats a page without a token as the last page. */
 function findPageParameter(url: URL, answer: HttpAnswer): PageParameter | undefined {
   if (textOf(answer, 'IsTruncated') !== 'true') return undefined;
   if (textOf(answer, 'NextContinuationToken') !== '') return 'continuation-token';
@@ -209,7 +209,7 @@ function findPageParameter(url: URL, answer: HttpAnswer): PageParameter | undefi
   throw new Refusal('the list is not complete; use a storage that has ListObjectsV2', 'give up');
 }
 
-/** As the signature needs it: all but letters, digits, `-._~` and slashes. */
+/** Escapes all but letters, digits, `-._~` and slashes, as the signature requires. */
 function escapePath(path: string): string {
   const escapeOne = (sign: string) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`;
   return encodeURIComponent(path)

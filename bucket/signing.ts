@@ -8,7 +8,7 @@ export interface Keys {
   readonly secretAccessKey: string;
   /** Empty for permanent keys. */
   readonly sessionToken: string;
-  /** Files do not tell it. */
+  /** Absent for keys from files, which do not state an expiry. */
   readonly expiresMs?: number;
 }
 

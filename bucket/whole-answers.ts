@@ -1,4 +1,4 @@
-/** Checks that a successful answer has all that was asked for. A cut answer must not pass as a short one. */
+/** Checks that a successful answer is complete. A cut answer must not be mistaken for a short answer. */
 import type { HttpAnswer } from '../runtime/mod.ts';
 import { Refusal } from './refusals.ts';
 
@@ -31,7 +31,7 @@ export function requireRange(answer: HttpAnswer, position: number, bytes: number
   throw new Refusal('the answer has another range; check the proxies before the storage', 'wait');
 }
 
-/** The library takes any other page for an empty list, and a cut one for the last one. */
+/** The library treats a page that is not a list as an empty list, and a cut page as the last page. */
 export function requireWholeList({ body }: HttpAnswer): void {
   if (!body.includes('ListBucketResult')) throw new Error('no list');
   if (body.indexOf('ListBucketResult') < body.lastIndexOf('ListBucketResult')) return;

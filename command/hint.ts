@@ -1,7 +1,7 @@
 /** The defaults of commands, and the commands that messages suggest, as the user has to type them. */
 import { resolve } from 'node:path';
 
-/** Of a name server, both for clients and for a local cluster. */
+/** The default address of a name server, both for clients and for a local cluster. */
 export const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9876 };
 export const DEFAULT_NAME_SERVER = `${DEFAULT_ADDRESS.host}:${DEFAULT_ADDRESS.port}`;
 
@@ -12,8 +12,8 @@ export const DEFAULT_STATE = '.gantry';
 export const PLUGIN = 'kubectl gantry';
 
 /**
- * The options that a hint needs to select a local cluster; those that the command finds by itself
- * are left out.
+ * The options that a hint needs to select a local cluster. Options that the command finds by itself are
+ * left out.
  */
 export interface HintCluster {
   readonly name?: string | undefined;

@@ -14,8 +14,8 @@ export interface PodLog {
 const TIME = /"time":"([^"]+)"/;
 
 /**
- * Sorts the lines by time. The lines of one pod keep their order even if its clock went back. A
- * line without a time, such as one of a stack trace, stays after the line before it.
+ * Sorts the lines by time. The lines of one pod keep their order even if its clock went back. A line
+ * without a time, as in a stack trace, stays after the line before it.
  */
 export function merged(logs: readonly PodLog[]): PodLogLine[] {
   const timed = logs.flatMap(({ pod, lines }) => {

@@ -66,6 +66,16 @@ export { REPAIR_MS_MAX, type RecordSource, type WantedRecord } from './repair/lo
 export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export { type DiskLevels } from './retention/disk-guard.ts';
 export type { RemovalProposal, RetentionHold } from './retention/retention.ts';
+export type {
+  AppendStore,
+  DeliveryStore,
+  LogStore,
+  QueueStore,
+  RecordStore,
+  ReplicaStore,
+  RetentionStore,
+  SearchStore,
+} from './roles.ts';
 export { StoppedStore } from './stopped-store.ts';
 export { defaultStoreOptions, type StoreOptions } from './store-options.ts';
 export type { CleanupRule } from './stored-messages.ts';

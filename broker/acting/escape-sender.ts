@@ -20,7 +20,7 @@ import {
   NetworkError,
   SampledWarning,
 } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -46,7 +46,7 @@ export interface EscapeSenderParts {
   readonly log: Log;
   readonly internalErrors: InternalErrors;
   readonly config: Pick<BrokerConfig, 'brokerId' | 'brokerName'>;
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: RecordStore;
   readonly topics: Topics;
   readonly otherBrokers: Pick<OtherBrokers, 'findRoute'>;
   readonly client: Pick<RemotingClient, 'request'>;

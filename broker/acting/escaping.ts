@@ -7,7 +7,7 @@
  */
 import { SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import { type ConsumeQueue, QueueEntries, type QueueStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import { delayLevelsOf, dueTimeOf } from '../options/delay-levels.ts';
@@ -26,7 +26,7 @@ const MESSAGES_AT_ONCE = 256;
 export interface EscapingParts {
   readonly clock: Clock;
   readonly config: Pick<BrokerConfig, 'messageDelayLevel' | 'transactionTimeOut'>;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly transactions: Pick<Transactions, 'findOpen'>;
   readonly delays: DelayProgress;
   readonly timers: Pick<Timers, 'deliveredMs' | 'settleAdopted' | 'walkFrom'> | undefined;

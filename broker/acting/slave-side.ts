@@ -9,7 +9,7 @@ import { type SlaveProgress, slaveProgress } from '../../protocol/bodies/mod.ts'
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { type QueueStore, StoreError } from '../../store/mod.ts';
 import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
@@ -38,7 +38,7 @@ const LATE_MS = 1000;
 export interface SlaveSideParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
   readonly lightOffsets: LightOffsets;

@@ -11,7 +11,7 @@ import {
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RetentionStore } from '../../store/mod.ts';
 import { type BrokerConfig, brokerSchema } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import { noVersion } from '../metadata/data-version.ts';
@@ -43,7 +43,7 @@ export interface OperationParts {
   readonly state: () => RuntimeFacts;
   /** Port to the parts that must be told of changed options. `names` are the changed options. */
   readonly onConfigChanged: (names: readonly string[]) => void;
-  readonly store: Pick<MessageStore, 'clean'>;
+  readonly store: RetentionStore;
   /** Deletes the queues of topics that no longer exist. */
   readonly removeUnusedTopics: () => void;
   readonly runtime: Runtime;

@@ -15,7 +15,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -32,7 +32,7 @@ export interface RelayParts {
   readonly consumers: Consumers;
   readonly groups: SubscriptionGroups;
   readonly topics: Topics;
-  readonly store: Pick<MessageStore, 'findServedRecord'>;
+  readonly store: RecordStore;
   readonly namedMessages: NamedMessages;
 }
 

@@ -5,7 +5,7 @@
 import { correctionOffsets, type MessageQueue, resetOffsets } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, isLightName } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
@@ -21,7 +21,7 @@ export interface ResetParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
-  readonly store: Pick<MessageStore, 'readEach' | 'times' | 'whenLoaded'>;
+  readonly store: SearchStore;
   readonly pop: Pick<PopService, 'restart'>;
 }
 

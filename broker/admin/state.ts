@@ -1,7 +1,7 @@
 /** The current state of the broker, collected for tools. */
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore, RetentionStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { DelayTopic } from '../delays/delay-topic.ts';
@@ -20,7 +20,7 @@ export interface StateParts
   > {
   readonly clock: Clock;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore & RetentionStore;
   readonly delays: DelayProgress;
   readonly delayTopic: DelayTopic;
   /** Undefined if timed messages are switched off. */

@@ -6,7 +6,7 @@ import {
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { LateMessages } from '../static-topics/late-messages.ts';
 import { acceptMapping } from '../static-topics/mapping-rules.ts';
@@ -17,7 +17,7 @@ export interface StaticTopicParts extends Pick<TopicParts, 'config' | 'topics' |
   readonly metadata: SavedTables;
   readonly users: { find(name: string): { readonly tenant?: string | undefined } | undefined };
   readonly lateMessages: Pick<LateMessages, 'begin'>;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'facts'>;
+  readonly store: LogStore;
 }
 
 /** mqadmin waits five seconds. */

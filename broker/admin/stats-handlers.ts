@@ -9,7 +9,7 @@ import {
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { andThen, awaiting } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -37,7 +37,7 @@ export interface StatsParts extends ProgressParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'readEach' | 'storeTimeOf' | 'times' | 'whenLoaded'>;
+  readonly store: SearchStore;
   readonly wallMs: () => number;
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;

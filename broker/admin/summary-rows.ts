@@ -9,7 +9,7 @@
 import type { GroupSummaryEntry, TopicSummaryEntry } from '../../protocol/bodies/mod.ts';
 import { groupsOfRetries, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
 import { awaiting, type Clock, inParts } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore, StoredTopic } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore, SearchStore, StoredTopic } from '../../store/mod.ts';
 import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -37,10 +37,7 @@ export interface SummaryParts extends ProgressParts {
   readonly statistics: Statistics;
   /** Port to lite consumers: the lag of a group that has a parent topic. */
   readonly liteLag: (group: string) => Generator<undefined, LiteLag | undefined>;
-  readonly store: Pick<
-    MessageStore,
-    'readEach' | 'storedQueueIds' | 'tierOf' | 'times' | 'topicNames' | 'whenLoaded'
-  >;
+  readonly store: QueueStore;
 }
 
 interface LiteLag {
@@ -56,7 +53,7 @@ export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | Pause;
 /** The first message of a queue that a group has not finished. */
 type Waiting = readonly [queue: ConsumeQueue, offset: number, topic: StoredTopic];
 
-type StoreTime = ReturnType<MessageStore['times']['find']>;
+type StoreTime = ReturnType<SearchStore['times']['find']>;
 
 export class SummaryRows {
   readonly #parts: SummaryParts;

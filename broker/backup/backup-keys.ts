@@ -1,6 +1,6 @@
 /** Compares the keys that backups need with the key file, and with the keys of the passwords. */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { AppendStore } from '../../store/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import { type Backup, listBackups, neededKeyIds, type Origin } from './catalog.ts';
@@ -14,11 +14,11 @@ interface Users {
 export class BackupKeys {
   readonly file: KeyFile;
   readonly #users: Users;
-  readonly #store: MessageStore;
+  readonly #store: AppendStore;
   /** The log offset until which passwords had each key. */
   readonly #usedUntil = new Map<string, number>();
 
-  constructor(users: Users, store: MessageStore) {
+  constructor(users: Users, store: AppendStore) {
     this.file = users.passwords.keys;
     this.#users = users;
     this.#store = store;

@@ -1,7 +1,7 @@
 /** Connects the backups in a bucket with the store, the journal and the group. */
 import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { ReplicaStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { NO_KEY } from '../keys/key.ts';
@@ -28,7 +28,7 @@ export type OpenBucket = (settings: BucketSettings, signal?: AbortSignal) => Pro
 interface Sources {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: ReplicaStore;
   readonly metrics: BrokerMeter;
 }
 

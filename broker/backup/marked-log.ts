@@ -6,7 +6,7 @@
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { type QueueStore, StoreError } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { MarkedLog } from './upload.ts';
 
@@ -15,7 +15,7 @@ const POLL_MS = 20;
 
 export interface MarkParts {
   readonly clock: Clock;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   /** Port to the master: resolves with the end of a new snapshot, or undefined if it writes none. */
   readonly askForSnapshot: () => Promise<number | undefined>;
   readonly signal: AbortSignal;
@@ -56,7 +56,7 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
   };
 }
 
-function lastJournalRecordBefore(store: MessageStore, end: number): number {
+function lastJournalRecordBefore(store: QueueStore, end: number): number {
   const queue = store.topic(METADATA_JOURNAL_TOPIC).queue(0);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
     if (queue.logOffsetOf(offset) < end) return queue.logOffsetOf(offset);
@@ -65,7 +65,7 @@ function lastJournalRecordBefore(store: MessageStore, end: number): number {
 }
 
 /** Undefined unless the record at `offset` ends a snapshot at `end`. */
-function findSnapshotTime(store: MessageStore, offset: number, end: number): number | undefined {
+function findSnapshotTime(store: QueueStore, offset: number, end: number): number | undefined {
   const message = findMessage(store, offset);
   if (message === undefined || store.rawLog.recordEnd(offset) !== end) return undefined;
   const isLast =

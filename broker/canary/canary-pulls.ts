@@ -12,7 +12,7 @@ import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes, type WireFields } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, DeliveryStore, LogStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -35,7 +35,7 @@ export interface CanaryPullsParts {
   readonly clock: Clock;
   readonly config: { readonly brokerName: string };
   readonly role: { readonly isMaster: boolean };
-  readonly store: Pick<MessageStore, 'properties' | 'writtenEnd'>;
+  readonly store: DeliveryStore & LogStore;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
   readonly consumers: Pick<Consumers, 'find'>;
   readonly locks: Pick<QueueLocks, 'findOwner'>;

@@ -1,20 +1,15 @@
 /** Delivers delayed messages while it runs. */
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
 import { firstWaiting } from './delay-topic.ts';
 import { DelayedQueue, type DelayedQueueParts } from './delayed-queue.ts';
 
-export interface DelayServiceParts extends DelayedQueueParts {
-  readonly store: DelayedQueueParts['store'] & Pick<MessageStore, 'observe' | 'queuesOf'>;
-}
-
 export class DelayService {
-  readonly #parts: DelayServiceParts;
+  readonly #parts: DelayedQueueParts;
   /** The levels that have or had messages. */
   readonly #queues = new Map<number, DelayedQueue>();
   #isRunning = false;
 
-  constructor(parts: DelayServiceParts) {
+  constructor(parts: DelayedQueueParts) {
     this.#parts = parts;
     parts.store.observe({
       topic: SCHEDULE_TOPIC,

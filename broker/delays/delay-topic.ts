@@ -4,7 +4,7 @@
  * topic and queue; everything else is unchanged.
  */
 import { Failure, PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
-import { type ConsumeQueue, type MessageStore, TOPIC_BYTES_MAX } from '../../store/mod.ts';
+import { type ConsumeQueue, type LogStore, TOPIC_BYTES_MAX } from '../../store/mod.ts';
 import { delayLevelOf } from '../options/delay-levels.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
@@ -24,11 +24,7 @@ export interface Destination {
 }
 
 /** The first offset at or after `from` whose message may be in the log. Skip it only if `isIntact`. */
-export function firstWaiting(
-  store: Pick<MessageStore, 'minOffset'>,
-  queue: ConsumeQueue,
-  from: number,
-): number {
+export function firstWaiting(store: LogStore, queue: ConsumeQueue, from: number): number {
   // One changed entry can hide the message before `minOffset`.
   const hidden = queue.minOffset - 1;
   const isWanted = hidden >= from && hidden >= queue.firstEntry;

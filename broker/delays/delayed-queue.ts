@@ -19,8 +19,8 @@ import {
   type ConsumeQueue,
   LOADING,
   type LoadingReader,
-  type MessageStore,
   QueueEntries,
+  type QueueStore,
 } from '../../store/mod.ts';
 import { dueTimeOf } from '../options/delay-levels.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -37,10 +37,7 @@ export interface DelayedQueueParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
-  readonly store: Pick<
-    MessageStore,
-    'appendedEnd' | 'coldReader' | 'findRecord' | 'isIntact' | 'minOffset' | 'writtenEnd'
-  >;
+  readonly store: QueueStore;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly sent: SendCounts;

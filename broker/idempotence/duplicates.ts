@@ -16,7 +16,7 @@ import {
   parseProperties,
 } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { Appended, LogOffset, MessageStore } from '../../store/mod.ts';
+import type { Appended, AppendStore, LogOffset, QueueStore, SearchStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -24,18 +24,7 @@ import type { Topic } from '../topics/topic.ts';
 export interface DuplicatesParts {
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
-  readonly store: Pick<
-    MessageStore,
-    | 'awaitsEntry'
-    | 'awaitsRepair'
-    | 'confirmOffset'
-    | 'findRecord'
-    | 'isWritable'
-    | 'keys'
-    | 'rawLog'
-    | 'write'
-    | 'writtenEnd'
-  >;
+  readonly store: QueueStore & SearchStore & AppendStore;
 }
 
 export interface SentMessage {

@@ -1,7 +1,7 @@
 /** The journal's records as messages of its topic. That topic is in no table, so no client sees it. */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { type DecodedRecord, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { decodeOwn, NO_CLIENT } from './own-records.ts';
 
@@ -15,7 +15,7 @@ export type Audience = keyof typeof AUDIENCE;
 /** Where a record is, in the journal and in the log. */
 export type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
-export function journalQueue(store: MessageStore): ConsumeQueue {
+export function journalQueue(store: QueueStore): ConsumeQueue {
   return store.topic(METADATA_JOURNAL_TOPIC).queue(0);
 }
 
@@ -25,7 +25,7 @@ export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | und
 }
 
 /** Whether an unconfirmed record from `logOffset` on deletes a topic. */
-export function hasUnconfirmedDeletion(store: MessageStore, logOffset: number): boolean {
+export function hasUnconfirmedDeletion(store: QueueStore, logOffset: number): boolean {
   for (const start of store.unconfirmedOf(journalQueue(store))) {
     const message = start < logOffset ? undefined : findMessage(store, start);
     if (message && (recordOf(message)?.deletedTopics?.length ?? 0) > 0) return true;
@@ -34,7 +34,7 @@ export function hasUnconfirmedDeletion(store: MessageStore, logOffset: number): 
 }
 
 /** The confirmed records from the newest back to `logOffset`; undefined for a damaged entry. */
-export function* readBack(store: MessageStore, logOffset = Number.NEGATIVE_INFINITY) {
+export function* readBack(store: QueueStore, logOffset = Number.NEGATIVE_INFINITY) {
   const queue = journalQueue(store);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
     if (queue.logOffsetOf(offset) < logOffset && !store.awaitsEntry(queue, offset)) return;

@@ -13,7 +13,7 @@ import {
   type Slices,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, ReplicaStore } from '../../store/mod.ts';
 import { WAITING_MAX } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 
@@ -39,7 +39,7 @@ export interface ReadTable {
 }
 
 export interface ReaderParts extends Pick<Runtime, 'clock' | 'internalErrors' | 'log'> {
-  readonly store: MessageStore;
+  readonly store: ReplicaStore;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
 }

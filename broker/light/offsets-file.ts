@@ -7,7 +7,7 @@ import { Failure, halvesOf, isLightName } from '../../protocol/mod.ts';
 import { DiskError, flatMap, type Runtime, readBytes, replaceFile } from '../../runtime/mod.ts';
 import {
   checksumTimeMs,
-  type MessageStore,
+  type QueueStore,
   StoreError,
   verifyChecksum,
   withChecksum,
@@ -21,7 +21,7 @@ const EXPORT_START = '{"isExported":true,';
 export interface OffsetsFileParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'log'>;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly offsets: ConsumerOffsets;
   readonly metadata: Pick<Metadata, 'saveOffsets'>;
 }

@@ -1,6 +1,6 @@
 /** The messages of light queues that have left the log, and that tiered storage has. */
 import { decodeRecord } from '../../protocol/mod.ts';
-import type { Boundary, LightQueue, LightRead, MessageStore } from '../../store/mod.ts';
+import type { Boundary, LightQueue, LightRead, QueueStore, SearchStore } from '../../store/mod.ts';
 
 /** All messages that a queue still has before the offset `end`. */
 export interface TieredPart {
@@ -16,7 +16,7 @@ export interface LightTier {
 }
 
 export interface TieredParts {
-  readonly store: MessageStore;
+  readonly store: QueueStore & SearchStore;
   readonly tiering: { readonly light: LightTier | undefined };
 }
 

@@ -7,7 +7,7 @@
  */
 import { Failure, type PropertyLookup } from '../../protocol/mod.ts';
 import { type Clock, type DiskSpace, sleep } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore, RetentionStore } from '../../store/mod.ts';
 import type { Account, Accounts, DiskUse } from './accounts.ts';
 
 /** For each unit of a tenant's weight. */
@@ -27,14 +27,14 @@ export interface DiskShareParts {
   readonly clock: Clock;
   readonly config: { readonly diskSharesEnable: boolean };
   readonly accounts: Accounts;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'retention'>;
+  readonly store: RetentionStore & LogStore;
 }
 
 export class DiskShares {
   /** The tenants whose requests must `wait` if they write to a journal. */
   readonly slowed = new Set<Account>();
   readonly #parts: DiskShareParts;
-  #measured: ReturnType<MessageStore['retention']['measureRoom']> | undefined;
+  #measured: ReturnType<RetentionStore['retention']['measureRoom']> | undefined;
   #withUsers: ReadonlySet<string | undefined> | undefined;
 
   constructor(parts: DiskShareParts) {

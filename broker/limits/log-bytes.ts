@@ -8,7 +8,7 @@
 import { ownsName } from '../../access/mod.ts';
 import { fullCrc } from '../../protocol/mod.ts';
 import { DiskError, type Runtime, readBytes } from '../../runtime/mod.ts';
-import type { MessageStore, ScannedRecord } from '../../store/mod.ts';
+import type { QueueStore, RetentionStore, ScannedRecord } from '../../store/mod.ts';
 import type { Prefixes } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { type Bytes, bytesOf, type PayerParts, Payers, type Sums } from './payers.ts';
@@ -28,7 +28,7 @@ export interface LogBytesParts extends PayerParts {
     readonly mappedFileSizeCommitLog: number;
     readonly storePathRootDir: string;
   };
-  readonly store: MessageStore;
+  readonly store: QueueStore & RetentionStore;
 }
 
 /** By the time at which a period ends. */

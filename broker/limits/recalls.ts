@@ -1,13 +1,13 @@
 /** A client can recall a message that does not exist, or one message twice. That frees no timer. */
 import { PROPERTY, parseProperties, recallKey, TIMER_TOPIC } from '../../protocol/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { SearchStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { readTimed, slotOf } from '../timers/timed-message.ts';
 
 /** If more records than this have its key, a recalled message counts until its delivery time. */
 const HITS_MAX = 16;
 
-type Store = Pick<MessageStore, 'findRecord' | 'keys'>;
+type Store = SearchStore;
 
 /** Whether this is the first recall of a message that waits in the slot at `firstMs` or a later one. */
 export function freesTimer(

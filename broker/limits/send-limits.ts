@@ -15,7 +15,7 @@ import {
   type PropertyLookup,
 } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Account, Accounts, Use } from './accounts.ts';
 import { type DiskShares, RETRIES_FACTOR } from './disk-shares.ts';
@@ -39,7 +39,7 @@ export interface SendLimitParts {
   readonly config: WaitingParts['config'];
   readonly disk: DiskShares;
   readonly accounts: Accounts;
-  readonly store: Pick<MessageStore, 'light'>;
+  readonly store: QueueStore;
 }
 
 export class SendLimits {

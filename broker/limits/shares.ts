@@ -4,7 +4,7 @@ import { findAccount, findListRefusal, type KnownUser, signingKeysOf } from '../
 import { ACCESS_KEY } from '../../protocol/mod.ts';
 import { type ServerConnection, type ServerParts, SIGNED_PART_BYTES } from '../../remoting/mod.ts';
 import { type Clock, FairShares } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Tenants } from '../tenants/tenants.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -28,7 +28,7 @@ interface UsersPort {
 export function createShares(
   clock: Clock,
   config: BrokerConfig,
-  store: MessageStore,
+  store: LogStore,
   safeEnd: () => number,
 ): FairShares {
   const followers = [

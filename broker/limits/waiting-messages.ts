@@ -12,7 +12,13 @@ import {
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import {
+  type ConsumeQueue,
+  QueueEntries,
+  type QueueStore,
+  type RetentionStore,
+  type SearchStore,
+} from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import { type RollConfig, rollMsOf, wantedRollMs } from '../timers/rolling.ts';
@@ -38,7 +44,7 @@ export interface WaitingParts {
   readonly runtime: Pick<Runtime, 'clock'>;
   readonly config: RollConfig & Pick<BrokerConfig, 'enableLmq'>;
   readonly accounts: Accounts;
-  readonly store: MessageStore;
+  readonly store: QueueStore & SearchStore & RetentionStore;
   readonly shares: { readonly isShared: boolean };
   readonly delays: DelayProgress;
   readonly timers: { facts(): { readonly lateMs: number } } | undefined;

@@ -8,7 +8,7 @@
 import { type brokerRequests, Failure, type Host } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore, RecordStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
 
@@ -35,10 +35,7 @@ export interface NameCheckParts {
 }
 
 /** Whether the newest message of the log was stored at another address than `host`. */
-export function wasWrittenElsewhere(
-  store: Pick<MessageStore, 'findRecord' | 'rawLog'>,
-  host: Host,
-): boolean {
+export function wasWrittenElsewhere(store: LogStore & RecordStore, host: Host): boolean {
   const former = findMessage(store, store.rawLog.lastRecord() ?? -1)?.storeHost ?? host;
   return former.port !== host.port || !former.address.equals(host.address);
 }

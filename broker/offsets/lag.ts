@@ -12,7 +12,7 @@
  */
 import { isRetryTopic, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -46,7 +46,7 @@ export interface LagParts extends ProgressParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly store: Pick<MessageStore, 'readEach' | 'times' | 'whenLoaded'>;
+  readonly store: SearchStore;
 }
 
 interface Reader {

@@ -23,7 +23,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { type Clock, type Log, SampledWarning, type Timer } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { type RetentionOptions, usualRetentionHours } from '../options/tier.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -50,7 +50,7 @@ export interface LostOffsetsParts {
   readonly log: Log;
   readonly config: RetentionOptions;
   readonly memoryBytes: number;
-  readonly store: Pick<MessageStore, 'light' | 'minOffset' | 'writtenEnd'>;
+  readonly store: QueueStore;
   readonly topics: Pick<Topics, 'find'>;
   readonly consumers: Pick<Consumers, 'find'>;
   readonly offsets: ConsumerOffsets;

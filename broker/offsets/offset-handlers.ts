@@ -7,7 +7,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import { andThen } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, SearchStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
@@ -33,7 +33,7 @@ export interface OffsetParts {
   };
   /** Whether this is a replica that is still copying offsets. */
   readonly isCatchingUp: () => boolean;
-  readonly store: Pick<MessageStore, 'times' | 'whenLoaded'>;
+  readonly store: SearchStore;
 }
 
 type Names =

@@ -1,5 +1,5 @@
 /** Where each queue ended at a loss. Below that, an offset means the same message in both logs. */
-import { firstFrom, type MessageStore, searchQueue } from '../../store/mod.ts';
+import { firstFrom, type QueueStore, searchQueue } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Queue } from './group-queue.ts';
 
@@ -11,7 +11,7 @@ export interface TieredEnds {
 
 interface QueueEndsParts {
   readonly tiered: TieredEnds | undefined;
-  readonly store: Pick<MessageStore, 'light' | 'minOffset'>;
+  readonly store: QueueStore;
   readonly topics: Pick<Topics, 'find'>;
 }
 

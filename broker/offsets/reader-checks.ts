@@ -13,7 +13,7 @@
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Clock, SampledWarning } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { ByConnection } from './by-connection.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
@@ -28,7 +28,7 @@ const STALE_COMMITS_MS = 30_000;
 
 interface ReaderChecksParts {
   readonly clock: Clock;
-  readonly store: Pick<MessageStore, 'writtenEnd'>;
+  readonly store: LogStore;
   readonly consumers: Pick<Consumers, 'find'>;
   readonly offsets: ConsumerOffsets;
   readonly commits: SavedCommits;

@@ -15,7 +15,7 @@ import {
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { assert, inParts, type Slices, visitInSlices } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
 import { decodeOwn, ownRecord } from '../journal/own-records.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
 import { findMessage, storeMessage } from '../storing/store-message.ts';
@@ -34,12 +34,12 @@ interface Rewrite {
   readonly from: number;
 }
 
-export function journalQueue(store: MessageStore): ConsumeQueue {
+export function journalQueue(store: QueueStore): ConsumeQueue {
   return store.topic(POP_JOURNAL_TOPIC).queue(0);
 }
 
 /** False while the end of the journal's queue is rebuilt from the log, as after a restore. */
-export function hasSoundEnd(store: MessageStore): boolean {
+export function hasSoundEnd(store: QueueStore): boolean {
   if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return true;
   const queue = journalQueue(store);
   return queue.maxOffset === queue.minOffset || store.isIntact(queue, queue.maxOffset - 1);
@@ -51,7 +51,7 @@ export function isJournalExported({ offsets, store }: PopParts): boolean {
   return !store.topicNames.has(POP_JOURNAL_TOPIC) || last === journalQueue(store).nextOffset - 1;
 }
 
-export function findLastRecord(store: MessageStore): PopJournalRecord | undefined {
+export function findLastRecord(store: QueueStore): PopJournalRecord | undefined {
   if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return undefined;
   const queue = journalQueue(store);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
@@ -271,7 +271,7 @@ export class Journal {
   }
 }
 
-function findRecord(store: MessageStore, offset: number): PopJournalRecord | undefined {
+function findRecord(store: QueueStore, offset: number): PopJournalRecord | undefined {
   const message = findMessage(store, journalQueue(store).logOffsetOf(offset));
   return message && decodeOwn(popJournalRecord, message.body);
 }

@@ -2,7 +2,7 @@
 
 import type { Host } from '../../protocol/mod.ts';
 import { type Clock, type InternalErrors, type Log, type Random } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, DeliveryStore, QueueStore } from '../../store/mod.ts';
 import type { Canaries } from '../canary/canaries.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
@@ -31,7 +31,7 @@ export interface PopParts {
   readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };
   /** The address of this broker. */
   readonly host: Host;
-  readonly store: MessageStore;
+  readonly store: QueueStore & DeliveryStore;
   readonly intake: Intake;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;

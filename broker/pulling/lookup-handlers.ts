@@ -3,7 +3,7 @@ import { consumeQueueAnswer } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import { andThen } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore, RecordStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
 import { beingRepaired, findMessage, type NamedMessages } from '../storing/named-messages.ts';
@@ -16,7 +16,7 @@ export interface LookupParts {
   readonly topics: Topics;
   readonly consumers: Consumers;
   readonly namedMessages: NamedMessages;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'findServedRecord' | 'rawLog' | 'whenLoaded'>;
+  readonly store: LogStore & RecordStore;
 }
 
 export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerRequests>, Names> {

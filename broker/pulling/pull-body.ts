@@ -6,7 +6,7 @@
  * of the store if there are many.
  */
 import type { ServerConnection } from '../../remoting/mod.ts';
-import type { MessageStore, QueueRead } from '../../store/mod.ts';
+import type { DeliveryStore, QueueRead } from '../../store/mod.ts';
 import { PULL_HEADER_BYTES_MAX } from './pull-answer.ts';
 
 /** Encodes the header at `at`; returns its end. */
@@ -19,7 +19,7 @@ export type PutHeader = (output: Buffer, at: number) => number;
 export function sendMessages(
   connection: ServerConnection,
   read: QueueRead,
-  store: Pick<MessageStore, 'copy' | 'lend'>,
+  store: DeliveryStore,
   putHeader: PutHeader,
 ): boolean {
   if (read.transfer === 'copy') {

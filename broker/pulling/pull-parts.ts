@@ -1,7 +1,7 @@
 /** What an active pull is made of: the parts of the broker that it uses, and its own numbers. */
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { DeliveryStore } from '../../store/mod.ts';
 import type { CanaryPull } from '../canary/canary-pulls.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
@@ -28,10 +28,7 @@ export interface PullParts {
   readonly times: PullTimes;
   readonly config: BrokerConfig;
   readonly role: Pick<BrokerRole, 'leavesToMaster'>;
-  readonly store: Pick<
-    MessageStore,
-    'coldReader' | 'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
-  >;
+  readonly store: DeliveryStore;
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: LostOffsets;
   readonly polling: LongPolling;

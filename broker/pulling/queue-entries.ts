@@ -10,8 +10,8 @@ import {
 import { andThen } from '../../runtime/mod.ts';
 import {
   type ConsumeQueue,
-  type MessageStore,
   QueueEntries,
+  type RecordStore,
   type StoredTopic,
   type TopicTier,
 } from '../../store/mod.ts';
@@ -25,11 +25,7 @@ interface Wanted {
 }
 
 /** The list may end before `count`. */
-export function listEntries(
-  store: Pick<MessageStore, 'whenLoaded'>,
-  topic: StoredTopic,
-  wanted: Wanted,
-) {
+export function listEntries(store: RecordStore, topic: StoredTopic, wanted: Wanted) {
   const count = Math.min(Math.max(wanted.count, 0), ENTRIES_MAX);
   const readDisk = () => {
     const queue = topic.queue(wanted.queueId);

@@ -17,7 +17,7 @@ import {
   responseCodes,
 } from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
-import type { KeyQuery, MessageStore } from '../../store/mod.ts';
+import type { KeyQuery, LogStore, SearchStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/named-messages.ts';
 import { bodyOf } from './lookup-handlers.ts';
@@ -27,17 +27,7 @@ type Header = RequestHeader<Table, 'QUERY_MESSAGE'>;
 
 export interface SearchParts {
   readonly config: BrokerConfig;
-  readonly store: Pick<
-    MessageStore,
-    | 'findRecord'
-    | 'findServedRecord'
-    | 'keys'
-    | 'minOffset'
-    | 'missingFromIndex'
-    | 'readEach'
-    | 'tags'
-    | 'whenLoaded'
-  >;
+  readonly store: LogStore & SearchStore;
   /** Port to `tier/`. */
   readonly tiering: { readonly search: TieredSearch | undefined };
 }
@@ -56,7 +46,7 @@ interface Hits {
   readonly isCut: boolean;
 }
 
-type TagHits = Awaited<ReturnType<MessageStore['tags']['find']>>;
+type TagHits = Awaited<ReturnType<SearchStore['tags']['find']>>;
 type InLog = ReturnType<typeof readNewest>;
 
 /** Maximum size of an answer, below the limit of a frame. */

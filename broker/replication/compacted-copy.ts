@@ -5,7 +5,7 @@
 import { compactedOffer } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { type Address, type Log, NetworkError } from '../../runtime/mod.ts';
-import type { MessageStore, OfferSource } from '../../store/mod.ts';
+import type { OfferSource, ReplicaStore } from '../../store/mod.ts';
 import { reasonOf } from './link.ts';
 import { type PolledMaster, requireFollowed } from './master-tables.ts';
 
@@ -27,7 +27,7 @@ interface Source extends Pick<PolledMaster, 'client' | 'isFollowed'> {
 }
 
 /** Rejects with a `NetworkError` if an empty replica must try again. Others follow in any case. */
-export async function copyCompacted(master: Source, store: MessageStore, log: Log) {
+export async function copyCompacted(master: Source, store: ReplicaStore, log: Log) {
   const transfer = store.compactedTransfer;
   const isEmpty = store.appendedEnd === 0;
   if (!isEmpty && !transfer.isLacking) return;

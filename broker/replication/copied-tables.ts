@@ -17,7 +17,7 @@ import type {
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, halvesOf, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import { flatMap, type Log, type Slices, visitInSlices } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { ReplicaStore } from '../../store/mod.ts';
 import type { Tables } from '../journal/tables.ts';
 import { isShared } from './log-comparison.ts';
 import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
@@ -31,7 +31,7 @@ const RETRY_MS_MAX = 600_000;
 
 export interface CopyParts extends Pick<PolledMaster, 'client' | 'clock'> {
   readonly log: Log;
-  readonly store: MessageStore;
+  readonly store: ReplicaStore;
   /** A function, because timers need the intake, which is created after replication. */
   readonly tables: () => Tables;
   /** Whether this slave is connected to the master's log. */

@@ -11,7 +11,7 @@
  */
 import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, readText } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import { replaceWithReserve } from './state/reserve-file.ts';
 
 export interface Epoch {
@@ -50,7 +50,7 @@ export class Epochs {
   }
 
   /** The terms of a DLedger log are its epochs. RocketMQ does not note them in this file. */
-  adoptTerms(store: Pick<MessageStore, 'facts' | 'rawLog'>): void {
+  adoptTerms(store: LogStore): void {
     const { rawLog } = store;
     const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
     const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);

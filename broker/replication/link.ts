@@ -2,7 +2,7 @@
 import { Failure } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { type ReplicaStore, type SearchStore, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import type { LogKind } from './log-kinds.ts';
@@ -13,7 +13,7 @@ export interface LinkParts {
   readonly logKind: LogKind;
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: SearchStore & ReplicaStore;
   /** A function, because the journal needs the intake, which is created after replication. */
   readonly journal: () => MetadataJournal;
   /** Port to the server: requests the end-of-turn work, which answers senders. */

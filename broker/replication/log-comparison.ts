@@ -8,12 +8,12 @@ import { epochCache } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../protocol/mod.ts';
 import { INTERNAL_ERROR, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, NetworkError } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import type { LogHistory } from './epochs.ts';
 
 export interface Readers {
   readonly client: Pick<RemotingClient, 'request'>;
-  readonly store: Pick<MessageStore, 'rawLog' | 'writtenEnd'>;
+  readonly store: LogStore;
 }
 
 export async function askForHistory({ client }: Readers, master: Address): Promise<LogHistory> {

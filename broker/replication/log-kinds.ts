@@ -3,7 +3,7 @@
  * what was promised. `replication.ts`, `follower.ts` and `log-fit.ts` get one of these rows.
  */
 import { type Address, DiskError } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { AppendStore, LogStore } from '../../store/mod.ts';
 import { type Epoch, PLAIN_EPOCH } from './epochs.ts';
 import { askForHistory, findCommonEnd, hasOtherStart, type Readers } from './log-comparison.ts';
 import { type FitRules, findAcknowledged, findConfirmed, type MasterLog } from './log-fit.ts';
@@ -13,11 +13,16 @@ import type { ReplicaState } from './state/replica-state.ts';
 export interface LogKind extends FitRules {
   compare(readers: Readers, master: Address, ownEpochs: readonly number[]): Promise<MasterLog>;
   /** The master has all of this log now. */
-  noteFitted(state: ReplicaState, store: MessageStore, master: MasterLog): void;
+  noteFitted(state: ReplicaState, store: LogStore & AppendStore, master: MasterLog): void;
   /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
   epochAt(state: ReplicaState, offset: number): Epoch | undefined;
   /** Returns the offset at which a new master's epoch begins. Throws `DiskError`. */
-  beginEpoch(state: ReplicaState, store: MessageStore, epoch: number, copies: number): number;
+  beginEpoch(
+    state: ReplicaState,
+    store: LogStore & AppendStore,
+    epoch: number,
+    copies: number,
+  ): number;
 }
 
 const CONFLICT =
@@ -107,7 +112,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
   },
 };
 
-function noteInGroup(state: ReplicaState, store: MessageStore): void {
+function noteInGroup(state: ReplicaState, store: LogStore & AppendStore): void {
   state.epochs.shorten(store.minOffset);
   if (state.saved.exit ?? state.saved.lone) state.save({ exit: undefined, lone: undefined });
 }

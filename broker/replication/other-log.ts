@@ -3,14 +3,14 @@
  * site that was rebuilt, empty or from a backup, counts its epochs again. So records must confirm them.
  */
 import type { Address } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import { journalQueue } from '../journal/records.ts';
 import { isShared, type Readers } from './log-comparison.ts';
 import { findSharedEnd, hasOtherGeneration, type MasterLog, type OwnLog } from './log-fit.ts';
 import { findTimeAt } from './own-log.ts';
 
 export async function isOtherLog(
-  readers: Readers & { readonly store: MessageStore },
+  readers: Readers & { readonly store: QueueStore },
   address: Address,
   own: OwnLog,
   master: MasterLog,
@@ -30,7 +30,7 @@ export async function isOtherLog(
 }
 
 /** The journal has several records a second, so the search reads little. Undefined after damage. */
-function findRecordBefore(store: MessageStore, end: number): number | undefined {
+function findRecordBefore(store: QueueStore, end: number): number | undefined {
   const { rawLog } = store;
   if (end === store.writtenEnd) return rawLog.lastRecord();
   const queue = journalQueue(store);

@@ -1,6 +1,6 @@
 /** What a replica knows about its own log when it compares that with a master's (`log-fit.ts`). */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
 import { hasUnconfirmedDeletion } from '../journal/records.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { LinkParts } from './link.ts';
@@ -35,7 +35,7 @@ export function describeLog(parts: LinkParts, state: ReplicaState): OwnLog {
 }
 
 /** Whether the log has more than metadata from `offset` on. */
-function hasMessagesFrom(store: MessageStore, offset: number): boolean {
+function hasMessagesFrom(store: QueueStore, offset: number): boolean {
   const topics = [...store.topicNames].filter((name) => name !== METADATA_JOURNAL_TOPIC);
   const isLater = (queue: ConsumeQueue): boolean =>
     queue.nextOffset > 0 &&
@@ -44,6 +44,6 @@ function hasMessagesFrom(store: MessageStore, offset: number): boolean {
 }
 
 /** When the record at this log offset was stored. */
-export function findTimeAt(store: MessageStore, offset = -1): number | undefined {
+export function findTimeAt(store: QueueStore, offset = -1): number | undefined {
   return findMessage(store, offset)?.storeTimestamp;
 }

@@ -4,17 +4,17 @@
  * a file, which can be almost as large as the file, only the first bytes are kept.
  */
 import { viewOf } from '../../protocol/mod.ts';
-import { BLANK_BYTES, isBlankAt, type MessageStore, sizeAt } from '../../store/mod.ts';
+import { BLANK_BYTES, isBlankAt, type ReplicaStore, sizeAt } from '../../store/mod.ts';
 import { FrameBuffer, refuse } from './protocols.ts';
 
 export class ReceivedLog {
-  readonly #store: MessageStore;
+  readonly #store: ReplicaStore;
   /** The beginning of a record whose end has not come. */
   readonly #rest = new FrameBuffer();
   /** Bytes of a blank that have come and are not in `#rest`. */
   #droppedBytes = 0;
 
-  constructor(store: MessageStore) {
+  constructor(store: ReplicaStore) {
     this.#store = store;
   }
 

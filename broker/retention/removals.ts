@@ -8,7 +8,7 @@
  */
 import type { RemovalsEntry } from '../../protocol/bodies/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore, RemovalProposal } from '../../store/mod.ts';
+import type { QueueStore, RemovalProposal, RetentionStore } from '../../store/mod.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
 import { Changes } from '../metadata/recent-changes.ts';
 import { requireExpected } from '../replication/members.ts';
@@ -21,7 +21,7 @@ const NONE: Decision = { logStart: 0, at: 0 };
 
 export interface RemovalsParts {
   readonly clock: Clock;
-  readonly store: MessageStore;
+  readonly store: QueueStore & RetentionStore;
   readonly group: { readonly replication: Replication; readonly role: BrokerRole };
   readonly hasJournal: () => boolean;
 }

@@ -23,7 +23,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import { DiskError, type Random } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -51,7 +51,7 @@ type SendBack = Request<Table, Name>;
 export interface SendBackParts {
   readonly config: BrokerConfig;
   readonly random: Random;
-  readonly store: Pick<MessageStore, 'findKept' | 'findRecord' | 'isMessage'>;
+  readonly store: RecordStore;
   readonly namedMessages: NamedMessages;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;

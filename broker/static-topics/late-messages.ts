@@ -25,7 +25,7 @@ import {
   NetworkError,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
 import type { OtherBrokers } from '../cluster/other-brokers.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -41,7 +41,7 @@ export interface LateMessagesParts {
   readonly mappings: QueueMappings;
   readonly otherBrokers: OtherBrokers;
   readonly offsets: Pick<ConsumerOffsets, 'commit' | 'find'>;
-  readonly store: Pick<MessageStore, 'findOutsideLog' | 'findRecord' | 'isIntact' | 'tierOf'>;
+  readonly store: QueueStore;
 }
 
 /** A group of the system: tools do not show it. */

@@ -3,16 +3,16 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
-import type { LogOffset } from '../../store/mod.ts';
+import type { AppendStore, LogOffset } from '../../store/mod.ts';
 import { BROKER_AT, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
-import { Intake, type SendLog, WAITING_MAX } from './intake.ts';
+import { Intake, WAITING_MAX } from './intake.ts';
 import { SendAnswer } from './send-answer.ts';
 import { SendCounts } from './send-counts.ts';
 
 const at = (offset: number): LogOffset => offset as LogOffset;
 
 /** A log written up to 100; records the offsets given to `rollBack`. */
-class Log implements SendLog {
+class Log implements AppendStore {
   readonly writtenEnd = at(100);
   readonly appendedEnd: LogOffset;
   readonly rolledBack: number[] = [];
@@ -23,6 +23,10 @@ class Log implements SendLog {
 
   append(): void {
     throw new Error('Nothing is appended here');
+  }
+
+  write(): void {
+    throw new Error('Nothing is written here');
   }
 
   commit(): void {

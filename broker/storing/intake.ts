@@ -14,8 +14,8 @@ import {
   Append,
   Appended,
   type AppendStatus,
+  type AppendStore,
   type LogOffset,
-  type MessageStore,
   STAGED_BYTES_MAX,
 } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -38,12 +38,6 @@ export const BACKLOG_BYTES = 16 * 1024 * 1024;
 const EXPIRY_CHECKS_MS = 100;
 const LOST = 'service not available now: the message could not be written';
 
-/** The part of the store that sends need. */
-export type SendLog = Pick<
-  MessageStore,
-  'append' | 'appendedEnd' | 'commit' | 'keepTogether' | 'rollBack' | 'writtenEnd'
->;
-
 /** The timeout of waiting sends and the code that they are then answered with. */
 export interface SendTimeout {
   readonly timeoutMs: number;
@@ -53,7 +47,7 @@ export interface SendTimeout {
 
 export interface IntakeParts {
   readonly clock: Clock;
-  readonly log: SendLog;
+  readonly log: AppendStore;
   readonly answer: SendAnswer;
   readonly counts: SendCounts;
   readonly onAnswered: OnAnswered;
@@ -81,7 +75,7 @@ export class Intake {
   /** Port to the journal: returns true if it could open a closed topic at once. */
   reopen: (topic: string) => boolean = () => false;
   readonly #parts: IntakeParts;
-  readonly #log: SendLog;
+  readonly #log: AppendStore;
   readonly #counts: SendCounts;
   /** If no sender waits for more than the write, both rings are the same object. */
   readonly #written: Acknowledgements;

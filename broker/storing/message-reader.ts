@@ -3,7 +3,7 @@
  * What it returns is valid until the next read.
  */
 import { MalformedFrame, PropertyList, RecordView } from '../../protocol/mod.ts';
-import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import { type ConsumeQueue, QueueEntries, type RecordStore } from '../../store/mod.ts';
 
 /** Larger records get memory of their own. */
 const REUSED_BYTES = 16_384;
@@ -11,12 +11,12 @@ const REUSED_BYTES = 16_384;
 export class MessageReader {
   /** The properties of the last message. Changes to them do not affect its record. */
   readonly properties: PropertyList = new PropertyList();
-  readonly #store: Pick<MessageStore, 'findRecord'>;
+  readonly #store: RecordStore;
   readonly #record = new RecordView();
   readonly #run = new QueueEntries();
   readonly #memory = Buffer.allocUnsafeSlow(REUSED_BYTES);
 
-  constructor(store: Pick<MessageStore, 'findRecord'>) {
+  constructor(store: RecordStore) {
     this.#store = store;
   }
 

@@ -7,10 +7,10 @@
  */
 import { type Command, Failure } from '../../protocol/mod.ts';
 import type { ServerConnection, ServerParts } from '../../remoting/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore, RecordStore } from '../../store/mod.ts';
 
 interface NamedMessageParts {
-  readonly store: Pick<MessageStore, 'findServedRecord' | 'minOffset' | 'whenLoaded'>;
+  readonly store: LogStore & RecordStore;
   /** Port to `tier/`. */
   readonly tiering: {
     readonly search: { findRecord(logOffset: number): Promise<Buffer | undefined> } | undefined;
@@ -26,10 +26,7 @@ interface Naming {
 type Work<T> = (tiered: Buffer | undefined) => T | Promise<T>;
 
 /** The message for a client. One that is being repaired must not be taken for a missing one. */
-export function findMessage(
-  store: Pick<MessageStore, 'findServedRecord'>,
-  logOffset: number,
-): Buffer | undefined {
+export function findMessage(store: RecordStore, logOffset: number): Buffer | undefined {
   const record = store.findServedRecord(logOffset);
   if (record === 'damaged') throw beingRepaired(logOffset);
   return record;

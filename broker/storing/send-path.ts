@@ -5,7 +5,7 @@
  * Each hook runs once a turn, never for a message. The hooks of a step must not rely on their order.
  */
 import type { EndingTurn } from '../../remoting/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { AppendStore, LogStore } from '../../store/mod.ts';
 import type { Intake } from './intake.ts';
 
 /** The steps, in the order in which they run. */
@@ -22,7 +22,7 @@ interface Hooks {
 }
 
 export interface SendPathParts {
-  readonly store: Pick<MessageStore, 'commit' | 'flushedEnd' | 'observe' | 'write' | 'writtenEnd'>;
+  readonly store: LogStore & AppendStore;
   readonly intake: Intake;
   /** Port to replication: the log offset up to which messages are as safe as configured. */
   readonly takeSafeEnd: () => number;

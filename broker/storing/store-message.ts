@@ -9,7 +9,7 @@ import {
   MalformedFrame,
   type StoredMessage,
 } from '../../protocol/mod.ts';
-import type { Append, AppendStatus, LogOffset, MessageStore } from '../../store/mod.ts';
+import type { Append, AppendStatus, LogOffset, RecordStore } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Intake } from './intake.ts';
 
@@ -43,10 +43,7 @@ export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'
 const NOTHING = Buffer.alloc(0);
 
 /** The message at `logOffset`; undefined if there is none. */
-export function findMessage(
-  store: Pick<MessageStore, 'findRecord'>,
-  logOffset: number,
-): DecodedRecord | undefined {
+export function findMessage(store: RecordStore, logOffset: number): DecodedRecord | undefined {
   const record = store.findRecord(logOffset);
   try {
     return record && decodeRecord(record);
@@ -57,10 +54,7 @@ export function findMessage(
 }
 
 /** Like `findMessage`, for a log offset that a client has given. */
-export function findNamedMessage(
-  store: Pick<MessageStore, 'findRecord' | 'isMessage'>,
-  logOffset: number,
-): DecodedRecord | undefined {
+export function findNamedMessage(store: RecordStore, logOffset: number): DecodedRecord | undefined {
   const record = findMessage(store, logOffset);
   return record && store.isMessage(record) ? record : undefined;
 }

@@ -4,12 +4,12 @@
  * without that no file may be removed.
  */
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore, RetentionStore } from '../../store/mod.ts';
 
 /** Of the disk. The reserve usually has eight times as much. */
 const UNCHECKED_SHARE = 0.01;
 
-export function checkDiskAsLogGrows(clock: Clock, store: MessageStore): void {
+export function checkDiskAsLogGrows(clock: Clock, store: LogStore & RetentionStore): void {
   const stepBytes = store.disks.log.totalBytes * UNCHECKED_SHARE;
   let checkedEnd = store.writtenEnd;
   const onWatermark = (): void => {

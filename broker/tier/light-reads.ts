@@ -7,7 +7,7 @@
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
-import type { LightQueue, MessageStore } from '../../store/mod.ts';
+import type { LightQueue, LogStore } from '../../store/mod.ts';
 import type { LightHistory, LightPart, LightPast, Mark } from './light-history.ts';
 import { Turns } from './turns.ts';
 
@@ -20,7 +20,7 @@ const RETRY_MS = 300;
 
 export interface LightReadsParts {
   readonly clock: Clock;
-  readonly store: Pick<MessageStore, 'minOffset'>;
+  readonly store: LogStore;
   readonly history: LightHistory;
   readonly cacheBytes: number;
   /** Throws a `BucketError` while this broker may not know all of them. */

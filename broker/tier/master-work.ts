@@ -1,7 +1,7 @@
 /** What a master does for tiered storage in the background, one row each. A failed job is repeated. */
 import type { Bucket } from '../../bucket/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { isTiering } from '../options/tier.ts';
@@ -21,7 +21,7 @@ const CLEANED_FILES_AN_HOUR = 32;
 export interface MasterWorkParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly journal: MetadataJournal;
   readonly catalog: TierCatalog;
   readonly uploads: Uploads;

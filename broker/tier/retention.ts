@@ -1,6 +1,6 @@
 /** Which topics are tiered, and for how long. */
 import { isJournalTopic, isSystemTopic, splitLiteQueue } from '../../protocol/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { isTiering, usualRetentionHours } from '../options/tier.ts';
 import { parseTime } from '../options/times.ts';
@@ -10,7 +10,7 @@ const HOUR_MS = 3_600_000;
 
 interface RetentionParts {
   readonly config: BrokerConfig;
-  readonly store: Pick<MessageStore, 'expiry' | 'topicNames'>;
+  readonly store: QueueStore;
   readonly topics: Pick<Topics, 'all' | 'find'>;
 }
 

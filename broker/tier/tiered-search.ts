@@ -15,7 +15,7 @@ import {
   parseProperties,
 } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { KeyQuery, MessageStore } from '../../store/mod.ts';
+import type { KeyQuery, QueueStore } from '../../store/mod.ts';
 import { queueKey, topicKey } from './directory.ts';
 import type { History } from './history.ts';
 import { type IndexEntry, KIND } from './index-format.ts';
@@ -31,7 +31,7 @@ const SEARCH_MS = 2500;
 export interface TieredSearchParts {
   readonly clock: Clock;
   readonly history: History;
-  readonly store: Pick<MessageStore, 'awaitsEntry' | 'minOffset' | 'topic' | 'whenLoaded'>;
+  readonly store: QueueStore;
   /** Throws a `BucketError` while this broker may not know all of them. */
   readonly requireFiles: () => readonly TieredFile[];
   /** Undefined if the topic is not tiered, or was deleted. */

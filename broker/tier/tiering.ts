@@ -8,7 +8,7 @@ import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { type Clock, prepareToFreeBuffers, type Runtime } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore, RetentionStore } from '../../store/mod.ts';
 import { tierFolderOf } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
@@ -55,7 +55,7 @@ export type OpenTierThreads = (clock: Clock, settings: BucketSettings) => TierTh
 export interface TieringParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore & RetentionStore;
   readonly metrics: BrokerMeter;
   readonly catalog: TierCatalog;
   readonly keys: KeyFile;

@@ -11,7 +11,7 @@
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import type { TierCatalog } from './catalog.ts';
 import { nameOf } from './packs.ts';
 import { allPacks, objectBytes, unusedSince } from './tiered-file.ts';
@@ -21,7 +21,7 @@ const REPAIR_MS = 600_000;
 
 export interface UploadDamageParts {
   readonly runtime: Runtime;
-  readonly store: MessageStore;
+  readonly store: LogStore;
   readonly catalog: TierCatalog;
   readonly bucket: Pick<Bucket, 'list'>;
   /** Of the group in the bucket. */

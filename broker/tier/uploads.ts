@@ -9,7 +9,7 @@
 import { BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { DiskError, type Runtime } from '../../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { type QueueStore, StoreError } from '../../store/mod.ts';
 import { offsetName } from '../backup/catalog.ts';
 import type { BrokerConfig } from '../config.ts';
 import { NO_KEY } from '../keys/key.ts';
@@ -39,7 +39,7 @@ type LogRange = Pick<TieredFile, 'start' | 'end'>;
 export interface UploadsParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly catalog: TierCatalog;
   readonly keys: KeyFile;
   readonly retention: TierRetention;

@@ -14,7 +14,7 @@ import {
   type AppendStatus,
   LOADING,
   type LoadingReader,
-  type MessageStore,
+  type RecordStore,
 } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -32,7 +32,7 @@ import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {
   readonly runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'coldReader' | 'findRecord'>;
+  readonly store: RecordStore;
   readonly config: RollConfig;
   /** Called when a message that was to be delivered `later` has been read from the disk. */
   readonly onLoaded: () => void;

@@ -5,7 +5,7 @@
 
 import { isSystemTopic } from '../../protocol/mod.ts';
 import { type InternalErrors } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { OpenSlot, type OpenSlotParts } from './open-slot.ts';
 import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
@@ -31,7 +31,7 @@ export class DueWalk {
 
   constructor(
     parts: OpenSlotParts,
-    store: Pick<MessageStore, 'findRecord'>,
+    store: RecordStore,
     fromMs: number,
     internalErrors: InternalErrors,
   ) {

@@ -4,7 +4,7 @@
  */
 
 import { assert, type Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogStore } from '../../store/mod.ts';
 import { COPIES_PER_TURN } from '../storing/store-message.ts';
 import type { Delivery } from './delivery.ts';
 import { OpenSlot, type OpenSlotParts } from './open-slot.ts';
@@ -16,7 +16,7 @@ import type { TimerWheel } from './timer-wheel.ts';
 
 export interface SlotDeliveryParts {
   readonly clock: Clock;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'confirmOffset' | 'flushedEnd'>;
+  readonly store: LogStore;
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly index: TimerIndex;

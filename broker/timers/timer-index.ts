@@ -8,7 +8,7 @@
 
 import { type DecodedRecord, javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { type InternalErrors, type Log } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { readOrPostpone, slotOf, type TimedMessage } from './timed-message.ts';
 import type { Delivered, SavedTimers } from './timer-check.ts';
@@ -20,10 +20,7 @@ import type { TimerWheel } from './timer-wheel.ts';
 export interface TimerIndexParts {
   readonly log: Log;
   readonly internalErrors: InternalErrors;
-  readonly store: Pick<
-    MessageStore,
-    'findRecord' | 'isIntact' | 'topic' | 'confirmOffset' | 'writtenEnd'
-  >;
+  readonly store: QueueStore;
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly precisionMs: number;

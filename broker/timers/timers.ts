@@ -11,7 +11,7 @@
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import { javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { Intake } from '../storing/intake.ts';
@@ -37,7 +37,7 @@ import { TimerWheel } from './timer-wheel.ts';
 export interface TimersParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;

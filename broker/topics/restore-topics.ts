@@ -5,18 +5,14 @@
  */
 import { LIGHT_JOURNAL_TOPIC, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore, RetentionStore } from '../../store/mod.ts';
 import { newTopic } from './topic-config.ts';
 import type { Topics } from './topics.ts';
 
 /** These are in no table, so that no client sees them. */
 const UNLISTED = [METADATA_JOURNAL_TOPIC, LIGHT_JOURNAL_TOPIC];
 
-export function restoreTopics(
-  topics: Topics,
-  store: Pick<MessageStore, 'compaction' | 'hasBatches' | 'queuesOf' | 'topicNames'>,
-  log: Log,
-): void {
+export function restoreTopics(topics: Topics, store: QueueStore & RetentionStore, log: Log): void {
   const missing = [...store.topicNames].filter(
     (name) => !UNLISTED.includes(name) && topics.find(name) === undefined,
   );

@@ -8,7 +8,7 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
 import type { InternalErrors, Log, Timer } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { DiskShares } from '../limits/disk-shares.ts';
 import { usualRetentionHours } from '../options/tier.ts';
 import { parseTime } from '../options/times.ts';
@@ -37,7 +37,7 @@ export type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 interface RoundParts extends CheckParts {
   readonly log: Log;
   readonly internalErrors: InternalErrors;
-  readonly store: Pick<MessageStore, 'awaitsRepair' | 'expiry' | 'findRecord'>;
+  readonly store: QueueStore;
   readonly topics: Topics;
   readonly diskShares: DiskShares;
   readonly escaped: { hasHalf(logOffset: number): boolean };

@@ -10,7 +10,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import type { OwnersPort } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
@@ -35,7 +35,7 @@ type Header = Pick<
 export interface EndParts {
   readonly clock: Clock;
   readonly config: BrokerConfig;
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: RecordStore;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
   readonly lostOffsets: Pick<LostOffsets, 'isOtherMessage' | 'isWatching'>;

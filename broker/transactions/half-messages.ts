@@ -17,7 +17,7 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
   viewOf,
 } from '../../protocol/mod.ts';
-import { firstFrom, type MessageStore } from '../../store/mod.ts';
+import { firstFrom, type QueueStore } from '../../store/mod.ts';
 import type { LogTables } from '../journal/log-tables.ts';
 import type { ReadTable, TableReader } from '../journal/table-reader.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
@@ -59,7 +59,7 @@ export interface Progress {
 }
 
 export interface HalfMessagesParts {
-  readonly store: Pick<MessageStore, 'topic'>;
+  readonly store: QueueStore;
   readonly offsets: ConsumerOffsets;
   readonly logTables: LogTables;
 }

@@ -11,13 +11,13 @@ import {
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
 import { findNamedMessage } from '../storing/store-message.ts';
 import type { Transactions } from './transactions.ts';
 
 export interface ResumeParts {
-  readonly store: Pick<MessageStore, 'findRecord' | 'isMessage'>;
+  readonly store: RecordStore;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
 }

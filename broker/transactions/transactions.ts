@@ -27,7 +27,7 @@ import {
   type Log,
   type Random,
 } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
@@ -63,19 +63,7 @@ export interface TransactionParts {
   readonly log: Log;
   readonly internalErrors: InternalErrors;
   readonly config: BrokerConfig;
-  readonly store: Pick<
-    MessageStore,
-    | 'observe'
-    | 'appendedEnd'
-    | 'awaitsRepair'
-    | 'expiry'
-    | 'findRecord'
-    | 'flushedEnd'
-    | 'isMessage'
-    | 'queuesOf'
-    | 'rawLog'
-    | 'topic'
-  >;
+  readonly store: QueueStore;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
   readonly producers: Producers;

@@ -1,6 +1,6 @@
 /** Finds a committed message at the end of the log: the note that ends its transaction is missing. */
 import { HALF_TOPIC, PROPERTY, parseProperties, SYS_FLAG } from '../../protocol/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { keyOf, topicOf } from './half-messages.ts';
 
@@ -13,9 +13,7 @@ export interface UnnotedCommit {
 }
 
 /** After a cut of the log this reads its last file, so call it only if a transaction may be open. */
-export function findUnnotedCommit(
-  store: Pick<MessageStore, 'findRecord' | 'rawLog' | 'topic'>,
-): UnnotedCommit | undefined {
+export function findUnnotedCommit(store: QueueStore): UnnotedCommit | undefined {
   const last = findMessage(store, store.rawLog.lastRecord() ?? -1);
   if (last === undefined) return undefined;
   if ((last.sysFlag & SYS_FLAG.transactionMask) !== SYS_FLAG.transactionCommit) return undefined;

@@ -20,7 +20,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { ServerParts } from '../../remoting/mod.ts';
 import { type Address, formatAddress, type Log, type Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { type AccessParts, loadedTopicAt } from './broker-access.ts';
 import type { Users } from './users.ts';
@@ -116,7 +116,7 @@ export class AuditedReads {
   }
 }
 
-function summedAs(store: MessageStore, topics: Tables['topics'], topic: string): string {
+function summedAs(store: QueueStore, topics: Tables['topics'], topic: string): string {
   const parent = splitLiteQueue(topic)?.[0] ?? topic;
   return (isLightName(parent) ? store.light : topics).find(parent) === undefined ? '*' : parent;
 }

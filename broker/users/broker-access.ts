@@ -24,7 +24,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { ServerParts } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { QueueStore, RecordStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { NamedMessages } from '../storing/named-messages.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -34,7 +34,7 @@ export interface AccessParts extends AuditParts {
   readonly config: BrokerConfig;
   /** Without the TLS of calls between servers. */
   readonly plain: Runtime;
-  readonly store: MessageStore;
+  readonly store: QueueStore;
   readonly namedMessages: NamedMessages;
   readonly retryOwners: RetryOwnersPort;
   readonly users: Users;
@@ -157,7 +157,7 @@ export function loadedTopicAt(
 }
 
 /** The topic for which a stored message was sent, even while it waits in an internal one. */
-function topicAt(store: MessageStore, logOffset: number): string | undefined {
+function topicAt(store: RecordStore, logOffset: number): string | undefined {
   if (!Number.isSafeInteger(logOffset)) return FORBIDDEN;
   const message = findMessage(store, logOffset);
   if (message === undefined) return store.findRecord(logOffset) ? FORBIDDEN : undefined;

@@ -6,13 +6,13 @@
  */
 import { type brokerRequests, NO_BODY, parseOffsetMessageId } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { RecordStore } from '../../store/mod.ts';
 import type { RateQuotas } from './rate-quotas.ts';
 
 type Table = typeof brokerRequests;
 
 interface CountingParts {
-  readonly store: Pick<MessageStore, 'findRecord'>;
+  readonly store: RecordStore;
   readonly sendQuotas: RateQuotas;
   readonly receiveQuotas: RateQuotas;
 }

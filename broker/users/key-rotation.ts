@@ -10,7 +10,7 @@ import {
   type Timer,
   visitInSlices,
 } from '../../runtime/mod.ts';
-import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { type LogStore, StoreError } from '../../store/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { BrokerMeter } from '../metrics.ts';
@@ -22,7 +22,7 @@ const USERS_PER_SLICE = 16;
 interface RotationParts {
   readonly runtime: Runtime;
   readonly metrics: BrokerMeter;
-  readonly store: MessageStore;
+  readonly store: LogStore;
   readonly users: Users;
   readonly role: { readonly isMaster: boolean };
   readonly journal: Readonly<Record<'isInstalled' | 'isOn' | 'needsSnapshot', boolean>>;

@@ -4,12 +4,12 @@
  */
 import { type LogState, UNKNOWN_EPOCHS } from '../../../protocol/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
-import type { MessageStore } from '../../../store/mod.ts';
+import type { LogStore } from '../../../store/mod.ts';
 import { Epochs } from '../epochs.ts';
 import { findDiskError } from './reserve-file.ts';
 import { LACKS, type Lack, loadState, type Rank, type Saved, saveState } from './state-file.ts';
 
-type Store = Pick<MessageStore, 'facts' | 'minOffset' | 'writtenEnd'>;
+type Store = Pick<LogStore, 'facts' | 'minOffset' | 'writtenEnd'>;
 
 export class ReplicaState {
   /** Empty unless this store has been in a group with elections. */

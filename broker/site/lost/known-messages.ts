@@ -3,7 +3,7 @@
  * neither a crash nor a second copy of a tail repeats a message. An object serves one request.
  */
 import { PROPERTY, readRecallKey, TIMER_TOPIC } from '../../../protocol/mod.ts';
-import type { MessageStore } from '../../../store/mod.ts';
+import type { AppendStore, QueueStore, SearchStore } from '../../../store/mod.ts';
 import { findMessage } from '../../storing/store-message.ts';
 import { classify, hasCopies, type LostRecord } from './kinds.ts';
 
@@ -11,11 +11,11 @@ import { classify, hasCopies, type LostRecord } from './kinds.ts';
 const SEARCH_MAX = { messages: 16_384, bytes: 32 * 1024 * 1024, words: 8, values: 64 };
 
 export class KnownMessages {
-  readonly #store: MessageStore;
+  readonly #store: QueueStore & SearchStore & AppendStore;
   /** By topic and id: log offsets by identity. */
   readonly #found = new Map<string, Map<string, number>>();
 
-  constructor(store: MessageStore) {
+  constructor(store: QueueStore & SearchStore & AppendStore) {
     this.#store = store;
   }
 

@@ -78,8 +78,9 @@ export class OpenSlot {
       const key = this.#parts.recalledBy(logOffset);
       if (key === false) return false;
       this.recall(key);
-    } else if (this.endMs - beforeEndMs > this.#untilMs)
+    } else if (this.endMs - beforeEndMs > this.#untilMs) {
       this.due.add(this.endMs - beforeEndMs, logOffset);
+    }
     return true;
   }
 

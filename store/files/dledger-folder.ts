@@ -93,8 +93,9 @@ export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerF
   if (dledgerId === undefined) return undefined;
   const own = new DledgerFolder(disk, options, dledgerId);
   const mismatch = findDledgerMismatch(disk, options);
-  if (mismatch !== undefined)
+  if (mismatch !== undefined) {
     throw new StoreError('BadOption', `Cannot open ${folder}: ${mismatch}`);
+  }
   if (own.files.length > 0) useEntriesFormat(disk, folder);
   return own;
 }

@@ -113,6 +113,10 @@ const network = {
     max: 60_000,
     doc: 'Milliseconds between two registrations. Each one contains the next 5,000 topics at most.',
   }),
+  enableSingleTopicRegister: flag({
+    fallback: false,
+    doc: 'Whether each registration contains all topics. Name servers of RocketMQ need this if they have `deleteTopicWithBrokerRegistration`.',
+  }),
   registerBrokerTimeoutMills: integer({
     fallback: 24_000,
     ...milliseconds,

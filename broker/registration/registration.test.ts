@@ -250,6 +250,21 @@ test('a large table is registered in parts with separate versions, and then one 
   });
 });
 
+test('each registration has all topics for name servers that delete the missing ones', async () => {
+  await world(
+    async ({ one, start, pass, send }) => {
+      const broker = await start();
+      await pass(200);
+      await send('orders');
+      await pass(200);
+      expect(one.registered.at(-1)?.topics).toEqual(expect.arrayContaining(['TBW102', 'orders']));
+      expect(one.registered.filter(({ isPart }) => isPart)).toEqual([]);
+      await broker.close();
+    },
+    ['enableSingleTopicRegister=true'],
+  );
+});
+
 test('a stop removes the broker from all routes', async () => {
   await world(async ({ one, two, start, pass }) => {
     const broker = await start();

@@ -256,8 +256,16 @@ export class Registration {
     this.#client.disconnect(address);
   }
 
+  /** All topics, if name servers may take a part of the table for all of it. */
+  #findWholeTable(): Topic[] | undefined {
+    const { config, topics } = this.#parts;
+    return config.enableSingleTopicRegister ? [...topics.all()] : undefined;
+  }
+
   #partsOf(scope: Scope, turns: Iterator<Topic[], never>): Topic[][] {
     const { topics } = this.#parts;
+    const whole = this.#findWholeTable();
+    if (whole !== undefined) return [whole];
     if (scope === 'some') return [turns.next().value];
     const all =
       scope === 'all' ? [...topics.all()] : [...scope].flatMap((name) => topics.find(name) ?? []);
@@ -278,7 +286,7 @@ export class Registration {
     const deleted = this.#deleted.get(nameServer);
     if (!deleted?.size) return;
     const names = [...deleted].slice(0, DELETED_MAX.aRequest);
-    await this.#register(nameServer, [], version, names.join());
+    await this.#register(nameServer, this.#findWholeTable() ?? [], version, names.join());
     for (const name of names) deleted.delete(name);
     if (deleted.size > 0) this.#links.get(formatAddress(nameServer))?.changed([]);
   }

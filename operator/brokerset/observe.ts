@@ -148,14 +148,14 @@ async function observeObjects(index: number, queried: QueriedSet) {
   const isForeign = foreignObject(object, live) ?? foreignObject(object, file);
   const set = live !== undefined && isForeign === undefined ? setFacts(live) : undefined;
   const unclaimed = brokersOf({ name, isWanted, set, was }, queried);
-  const { storage } = brokerSet.spec;
+  const { storage, suspend } = brokerSet.spec;
+  // A person may have restored claims while the group was stopped.
+  const options = { storage, isNew: isNew || (isWanted && !suspend && set?.replicas === 0) };
   const own = await Promise.all(
-    unclaimed.map(async (broker) => {
-      return {
-        ...broker,
-        claims: await claimsOf({ ...key, name: broker.name }, context, { storage, isNew }),
-      };
-    }),
+    unclaimed.map(async (broker) => ({
+      ...broker,
+      claims: await claimsOf({ ...key, name: broker.name }, context, options),
+    })),
   );
   const claims = own.flatMap((broker) => broker.claims);
   const dataOwner = brokerDataOwner(brokerSet, name, context.version);

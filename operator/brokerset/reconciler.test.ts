@@ -287,6 +287,21 @@ describe('a broker set', () => {
     expect(kube.find(resources.statefulSets, 'it-0')).toMatchObject({ spec: { replicas: 1 } });
   });
 
+  test('finds a claim that was restored while it was suspended, although no cache has it', async () => {
+    putSet({ suspend: true });
+    await reconcileOnce();
+    const spec = { resources: { requests: { storage: '20Gi' } } };
+    const metadata = { name: 'data-it-0-0' };
+    kube.put({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec });
+    const { caches } = kube.context;
+    const of = caches.of.bind(caches);
+    caches.of = (resource) =>
+      resource === resources.claims ? { ...of(resource), find: () => undefined } : of(resource);
+    putSet({ suspend: false });
+    await reconcileOnce();
+    expect(kube.writes).toContain('patch persistentvolumeclaims shop/data-it-0-0');
+  });
+
   test('is reconciled every few seconds until name servers route to it', async () => {
     putSet();
     await serve();

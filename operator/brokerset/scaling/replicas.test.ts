@@ -98,6 +98,20 @@ describe('controllers forget', () => {
     expect(forgotten?.ids).toEqual([9]);
   });
 
+  test.each([
+    ['was created while suspended', {}, [], true],
+    ['was drained', { brokers: 3, drain: { step: 'Stopping' } }, [], true],
+    ['has lost its claims while suspended', { brokers: 3 }, [], false],
+    ['has a claim', {}, [exampleClaim('it-0', { owner: undefined })], false],
+  ])('the former brokers of a stopped group that %s', (_name, status, claims, isForgotten) => {
+    const replicas = { ...known([]), replicas: [{ ...gone, isInSync: true }] };
+    const set = exampleStatefulSet('it-0', { replicas: 0 });
+    const was = status as ObservedGroup['was'];
+    const group = { ...exampleGroup(0, { set, pod: undefined, claims, replicas }), was };
+    const { forget, notYet } = planReplicas([group], { replicas: 3, suspend });
+    expect([forget.length === 1, notYet.has('it-0')]).toEqual([isForgotten, isForgotten]);
+  });
+
   test('all brokers of a group that is restored, whose first one then starts alone', () => {
     const replicas = { ...known([]), replicas: [{ ...gone, isInSync: true }] };
     const plannedWith = (owner: string | undefined) => {

@@ -136,12 +136,18 @@ function isWithoutData(group: ObservedGroup): boolean {
 }
 
 /** True if no broker has run with the group's claims. Existing claims were restored from a backup. */
-function isNew({ set, brokers, claims }: ObservedGroup): boolean {
+function isNew(group: ObservedGroup): boolean {
+  const { set, brokers, claims } = group;
   return (
-    set === undefined &&
+    (set === undefined || (set.replicas === 0 && claims.length === 0 && hasLostNothing(group))) &&
     claims.every(({ owner }) => owner === undefined) &&
     brokers.every(({ pod }) => pod === undefined)
   );
+}
+
+/** The group was created while suspended, or was drained. Other lost claims need a person's approval. */
+function hasLostNothing({ was }: ObservedGroup): boolean {
+  return was?.drain?.step === 'Stopping' || (was?.brokers ?? was?.volumes) === undefined;
 }
 
 function grow(group: ObservedGroup, pods: number, replicas: number): GroupPlan {

@@ -1,7 +1,7 @@
 /**
- * The unconfirmed end of a log, from the first damaged record that a start has found there. It may have
- * been acknowledged, and the other logs may be damaged too. But replicas cannot copy past damage. So it
- * is repaired as far as the others have copies, and only the rest is cut.
+ * The unconfirmed end of a log, from the first damaged record that a start has found there. This tail
+ * may have been acknowledged, and the other logs may be damaged too. But replicas cannot copy past
+ * damage. So the tail is repaired as far as other brokers have copies, and only the rest is cut.
  *
  * Its records are not registered for dispatch. While it `isOpen`, nothing may be appended or confirmed.
  */

@@ -29,7 +29,7 @@ import { StoredMessages } from './stored-messages.ts';
 
 /** If more than this is appended but not written, the next append writes it first. */
 export const STAGED_BYTES_MAX = 8 * 1024 * 1024;
-/** The same for copied records. A replica that catches up would otherwise outgrow the tail of its log. */
+/** The same limit for copied records, so that a replica that catches up stays within its log's tail. */
 const COPIED_BYTES_MAX = 512 * 1024;
 
 export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords'> {
@@ -54,7 +54,7 @@ export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords
   readonly wasOurs: boolean;
   /** The file was missing at the start: the store is new, or somebody has removed it. */
   readonly lacksCheckpoint: boolean;
-  /** At the start the log lacked first files that no master had given up, or may have. */
+  /** At the start the log lacked, or may have lacked, first files that no master had given up. */
   readonly lacksStart: boolean;
   /** The last files of the log were missing at the start, or its end was damaged. */
   readonly lacksLastFiles: boolean;
@@ -292,8 +292,8 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   /**
-   * Gives the topic's queues the `ends`, by queue id, that they had on the master at the confirmed
-   * log offset `at`. Without any, the topic was deleted there. Returns false if a queue must be
+   * Gives the topic's queues the `ends`, by queue id, that they had on the master at the confirmed log
+   * offset `at`. Empty `ends` mean that the topic was deleted there. Returns false if a queue must be
    * repaired or confirmed first; ask again later. Throws `DiskError`.
    */
   alignQueues(name: string, ends: ReadonlyMap<number, number>, at: number): boolean {
@@ -337,7 +337,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     });
   }
 
-  /** Whether a crash could still bring back messages of such a topic. */
+  /** Whether a crash could still bring back messages of a topic from `removeTopicDurably`. */
   get hasUnsafeRemovals(): boolean {
     return this.#writeBehind.isCheckpointRequested;
   }
@@ -397,7 +397,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     });
   }
 
-  /** Something could not be saved. The next start counts as one after a crash. */
+  /** Call it if something could not be saved. The next start then recovers as after a crash. */
   requireRecovery(): void {
     this.#needsRecovery = true;
   }

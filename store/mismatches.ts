@@ -75,7 +75,7 @@ function findIndexMismatch(disk: Disk, options: StoreOptions): string | undefine
   return mismatch && `${mismatch}. Stop RocketMQ and remove ${index}: Gantry builds it again`;
 }
 
-/** All files of a kind have one size, so the first that has any stands for them. */
+/** All files of a kind have one size, so the first file that is not empty stands for all. */
 function findOtherSize(
   disk: Disk,
   folders: readonly string[],

@@ -11,7 +11,7 @@ export interface StoreObserver {
   readonly topic?: string;
   /** The queue has new confirmed messages. Called once per round, however many there are. */
   readonly onArrival?: OnArrival;
-  /** The light queue has a new confirmed message. Called for each one. */
+  /** The light queue has a new confirmed message. Called for each message. */
   readonly onLightArrival?: (name: string) => void;
   /** A watermark has changed. */
   readonly onWatermark?: () => void;
@@ -19,7 +19,7 @@ export interface StoreObserver {
   readonly onLost?: (from: LogOffset) => void;
 }
 
-/** Each event has a list of its own, so that frequent events visit only those who want them. */
+/** Each event has its own list, so that frequent events visit only the observers that want them. */
 export class Observers {
   readonly #onArrival: OnArrival[] = [];
   readonly #byTopic = new Map<string, OnArrival[]>();

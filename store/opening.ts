@@ -154,10 +154,10 @@ async function requireUsable(runtime: StoreRuntime, options: StoreOptions): Prom
   }
 }
 
-/** What must be given back if the store cannot be opened. */
+/** The resources to release if the store cannot be opened. */
 type Held = Pick<StoreParts, 'lock' | 'background'>;
 
-/** `committed`: how far RocketMQ had committed the DLedger log that this log has just been. */
+/** `committed`: if this log has just been a DLedger log, how far RocketMQ had committed it. */
 function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, committed = 0) {
   const [{ clock, disk, log: logger }, { folder, startsAsReplica }] = [runtime, options];
   const startedMs = clock.monotonicMs();
@@ -445,7 +445,7 @@ function openLog(
 ): CommitLog {
   const { end, hasLeftovers, isCutAtDamage, isRebuilt, skipped, start } = recovered;
   if (isCutAtDamage) runtime.log.warn(CUT_AT_DAMAGE, { from: end });
-  // No other broker may have an unconfirmed record, so one with an intact log is the better master.
+  // An unconfirmed record may be on no other broker, so a broker with an intact log is a better master.
   const hasGap = options.confirmBy && skipped.some(({ from }) => from >= files.confirmedEnd);
   if (isCutAtDamage || hasGap || recovered.registeredEnd < end) files.filesEnd.noteLoss();
   const leftoversEnd = saveLeftovers(runtime, files, end);

@@ -72,7 +72,7 @@ export class RawLog {
     this.#parts.writer.sealedBytesMax = this.#parts.log.segments.fileBytes - BLANK_BYTES;
   }
 
-  /** Since the start. */
+  /** The counts since the start. */
   get damageCounts(): DamageCounts {
     const { log, patrol } = this.#parts.repair;
     return { ...log.counts, ...patrol.counts, lostBytes: log.lostBytes };
@@ -94,18 +94,18 @@ export class RawLog {
     return this.#parts.repair.log.findDamage(from, end);
   }
 
-  /** Of the record, or the entry of a DLedger log, that begins at `offset`. */
+  /** The store time of the record, or of the DLedger entry, that begins at `offset`. */
   storeTimeAt(offset: number): number | undefined {
     return this.#parts.repair.log.storeTimeOf(offset);
   }
 
-  /** Like `check`, for the next record of a replica, which must get past it even if it is lost. */
+  /** Like `check`, for the next record that a replica needs. The replica must get past even a lost one. */
   prepareCopy(offset: number): boolean {
     this.#parts.repair.log.neededAt = offset;
     return this.check(offset);
   }
 
-  /** Whether the newest record waits for its repair. What it says cannot be trusted then. */
+  /** Whether the newest record waits for its repair. Its content cannot be trusted then. */
   get endsInDamage(): boolean {
     const { dispatch, log, repair } = this.#parts;
     const last = dispatch.pending.newestStart ?? dispatch.lastRecord;
@@ -125,7 +125,7 @@ export class RawLog {
     return this.#parts.repair.log.findRecord(offset);
   }
 
-  /** What a `RecordSource` gives for `offset`; undefined if no record begins there. */
+  /** The copy that a `RecordSource` gives for `offset`; undefined if no record begins there. */
   copyForRepair(offset: number): Buffer | undefined {
     if (!this.#records.isBoundary(offset)) return undefined;
     const isBlank = this.#records.isBlank(offset);
@@ -198,7 +198,7 @@ export class RawLog {
     }
   }
 
-  /** `offset` if a record or damage begins or the log ends there, so that the log can be cut. */
+  /** Returns `offset` if the log can be cut there: a record or damage begins, or the log ends. */
   boundaryAt(offset: number): LogOffset | undefined {
     const isIntact = this.#records.isBoundary(offset);
     return isIntact || this.#parts.repair.log.beginsDamage(offset) ? logOffset(offset) : undefined;
@@ -239,7 +239,7 @@ export class RawLog {
     return this.skipHeader(file) > file;
   }
 
-  /** Reads whole files. */
+  /** This search reads whole files. */
   findTerms(): Term[] {
     const { segments, writtenEnd } = this.#parts.log;
     return findTerms(segments, writtenEnd);

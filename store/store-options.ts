@@ -29,14 +29,14 @@ export interface StoreOptions {
   readonly takesDledgerLog?: boolean;
   /** The store's owner. If left out, the owner is not checked. */
   readonly owner?: StoreOwner;
-  /** Name of a cluster whose stores `owner` may have. */
+  /** The name of the cluster from which `owner` may take over a restored store. */
   readonly restoredFrom?: string;
   /** The broker's address, which is written to each record. */
   readonly storeHost: Host;
   readonly commitLogFileBytes: number;
   readonly consumeQueueFileBytes: number;
   readonly batchQueueFileBytes: number;
-  /** Whether new messages may name light queues that are no lite topics. */
+  /** Whether new messages may name light queues that are not lite topics. */
   readonly hasLightQueues: boolean;
   readonly isIndexed: boolean;
   readonly indexSlots: number;

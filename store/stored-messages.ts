@@ -38,7 +38,7 @@ import { isPadding } from './repair/padding.ts';
 
 const REPAIR_CHECK_MS = 20;
 
-/** What happens to the old messages of a topic, if not what the store does with all others. */
+/** What happens to the old messages of a topic, if that differs from the store's retention. */
 export interface CleanupRule {
   readonly isCompacted: boolean;
   readonly keptMs: number | undefined;
@@ -107,13 +107,13 @@ export class StoredMessages {
     return this.parts.queues.hasBatches(topic);
   }
 
-  /** What the topic's settings say. Queues with batches stay until the topic is deleted. */
+  /** Applies the topic's settings. Queues with batches stay until the topic is deleted. */
   useBatches(topic: string, hasBatches = true): void {
     if (hasBatches) this.parts.queues.useBatches(topic);
     else this.parts.queues.doubtBatches(topic, 'settings');
   }
 
-  /** A topic that is no longer compacted is another one, and loses its files. Throws `DiskError`. */
+  /** A topic that is no longer compacted counts as a new topic, and loses its files. Throws `DiskError`. */
   setCleanup(topic: string, { isCompacted, keptMs }: CleanupRule): void {
     const { compaction, queues } = this.parts;
     if (!isCompacted) compaction.remove(topic);
@@ -159,8 +159,8 @@ export class StoredMessages {
 
   /**
    * Runs `read` without waiting for the disk: at once if nothing is cold, otherwise again and again
-   * while its data is loaded. It may use queues, indexes and single records, but not `copy` and
-   * `lend`. It may change something only after its last read; see `ColdFiles`.
+   * while its data is loaded. `read` may use queues, indexes and single records, but not `copy` and
+   * `lend`. `read` may change state only after its last disk read; see `ColdFiles`.
    */
   whenLoaded<T>(read: () => T): T | Promise<T> {
     return this.parts.cold.whenLoaded(read);
@@ -189,14 +189,14 @@ export class StoredMessages {
 
   /**
    * The message at an offset of a compacted queue that is served from its files. Undefined for other
-   * messages, and if a newer one has replaced it; `damaged`: ask again later.
+   * messages, and if a newer message has replaced it. `damaged`: ask again later.
    */
   findCompacted(queue: ConsumeQueue, offset: number): Buffer | 'damaged' | undefined {
     const compacted = compactedOf(queue);
     return compacted && findCompacted(compacted, offset);
   }
 
-  /** The tier, if it alone can have the message. */
+  /** Returns the tier if only the tier can have the message. */
   tierOf(queue: ConsumeQueue, offset: number): TopicTier | undefined {
     return findTier(queue, offset, this.parts.log.minOffset, this.parts.repair);
   }
@@ -348,7 +348,7 @@ export class StoredMessages {
     return this.parts.repair.log.request(offset);
   }
 
-  /** Only among the messages in the log; see `times.search`. */
+  /** Searches only the messages in the log; see `times.search`. */
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {
     return offsetByTime(queue, timeMs, boundary, this.parts.repair.log.storeTimeOf);
   }

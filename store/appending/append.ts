@@ -53,9 +53,7 @@ export class Append {
   missingUniqueKeyEnd = 0;
   /** A message that has one of these properties is not stored: status `reserved`. */
   reserved: PropertyNames | undefined = undefined;
-  /**
-   * The message is a copy of one in the log: the size limits, which may have changed, do not apply.
-   */
+  /** The message is a copy of a logged message: the size limits, which may have changed, do not apply. */
   isCopy = false;
 
   /** Any value the producer sent, so all 64 bits may be in use. */
@@ -76,7 +74,7 @@ export type AppendStatus =
   | 'notWritable'
   /** The owner of the store refuses messages. */
   | 'fenced'
-  /** Too many messages wait for confirmation, or the start's damage waits for its repair. */
+  /** Too many messages wait for confirmation, or damage found at the start waits for its repair. */
   | 'busy'
   /** The message has a property named in `Append.reserved`: use the slow path. */
   | 'reserved'
@@ -103,7 +101,7 @@ export class Appended {
   uniqueKey: Buffer = EMPTY;
   uniqueKeyStart = 0;
   uniqueKeyEnd = 0;
-  /** Further positions in that buffer: of the record, and of its trace context. */
+  /** The positions of the record and of its trace context in the buffer `uniqueKey`. */
   recordStart = 0;
   traceStart = 0;
   traceEnd = 0;

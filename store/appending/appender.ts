@@ -75,7 +75,7 @@ export class Appender {
     this.#writer.headerBytes = ENTRY_HEADER_BYTES;
   }
 
-  /** Where the header begins if `offset` is that of a staged record; otherwise `offset`. */
+  /** The start of the header if a staged record is at `offset`; otherwise `offset`. */
   startOf(offset: number): number {
     const memory = this.#headers && this.#log.findInMemory(offset, ENTRY_HEADER_BYTES);
     const isRecord = memory !== undefined && isRecordAt(memory.view, offset - memory.start, offset);
@@ -144,7 +144,7 @@ export class Appender {
     }
   }
 
-  /** The message that was just encoded in `chunk`, with its offsets; undefined if it has them. */
+  /** The message just encoded in `chunk`, with its light queue offsets added; undefined if it has them. */
   #withLightOffsets(input: Append, { name }: StoredTopic, { buffer }: Chunk): Append | undefined {
     if (input === this.#lightInput) return undefined;
     const { propertiesStart, end } = this.#writer;

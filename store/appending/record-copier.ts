@@ -1,7 +1,7 @@
 /**
- * Appends the records of another broker's log without changes, as a replica receives them. Each
- * record is checked and copied at once. Senders wait until the replica reports its offset, so that
- * comes first. Afterwards `register` adds the records to queues and index.
+ * Appends the records of another broker's log without changes, as a replica receives them. Each record
+ * is checked and copied at once, because senders wait until the replica reports its offset. Afterwards
+ * `register` adds the records to queues and index.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { Replay } from '../dispatch/replay.ts';
@@ -52,7 +52,7 @@ export class RecordCopier {
     }
   }
 
-  /** Appends one blank, or the records that go into one chunk: these need only one copy. */
+  /** Appends one blank, or the records that go into one chunk, which need only one copy. */
   #copyRun(bytes: Buffer, view: DataView, start: number, end: number): number {
     const { log, room } = this.#parts;
     const countMax = Math.min(COPIED_MAX, room());
@@ -77,7 +77,7 @@ export class RecordCopier {
     }
   }
 
-  /** Returns the end of the blank at `at`, or `at` if a part of it has not come. */
+  /** Returns the end of the blank at `at`, or `at` if a part of the blank has not arrived. */
   #copyWholeBlank(view: DataView, at: number, end: number): number {
     const blankEnd = at + this.#requireBlank(sizeAt(view, at));
     if (blankEnd > end) return at;
@@ -112,7 +112,7 @@ export class RecordCopier {
     );
   }
 
-  /** A master repairs the record at which a replica connects. If it comes again, none is better. */
+  /** Refuses a changed record once, so that the master repairs it. If it comes again, no copy is better. */
   #admitSuspect({ end, isChanged, start }: ScannedRecord): void {
     if (isChanged && start !== this.#refused) {
       this.#refused = start;

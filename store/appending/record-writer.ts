@@ -51,7 +51,7 @@ export class RecordWriter {
   bodyBytesMax: number;
   /** Room that is left before each record, for the header of an entry. */
   headerBytes = 0;
-  /** A record gets a seal if it then has at most this size, with its header. 0: none does. */
+  /** A record gets a seal if it then has at most this size, with its header. With 0, no record does. */
   sealedBytesMax = 0;
   /** Size of the last record. */
   size = 0;
@@ -190,7 +190,7 @@ export class RecordWriter {
     const { scan } = this;
     let end = this.#copyProperties(input, chunk, start);
     this.propertiesStart = start;
-    // What the appender reads if the status is `reserved`.
+    // The appender reads this position if the status is `reserved`.
     this.end = end;
     const extra = input.extraProperties;
     if (extra.length > 0) {

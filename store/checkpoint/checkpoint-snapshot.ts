@@ -1,7 +1,7 @@
 /**
  * The state that a round of `WriteBehind` makes durable. The snapshot is taken before anything is
- * written, and saved in the checkpoint when everything is synced. Recovery never scans the log
- * before it again.
+ * written, and saved in the checkpoint when everything is synced. Recovery then never scans the log
+ * before the snapshot.
  */
 
 import type { Dispatch } from '../dispatch/dispatch.ts';

@@ -21,7 +21,7 @@ import type { IndexMark } from '../index/message-index.ts';
 
 const FILE_BYTES = 4096;
 const JAVA_BYTES = 40;
-/** Outside of the CRC, which earlier versions compute too. */
+/** This field is not covered by the CRC, because earlier versions compute the CRC without it. */
 const JAVA_OFFSET_AT = 40;
 const OURS = 64;
 const MAGIC = 0x474e_5452;
@@ -83,7 +83,7 @@ export class Checkpoint {
     syncOrEnd(() => this.syncNow());
   }
 
-  /** What `set` writes to. */
+  /** The range of the file that `set` writes to. */
   get range(): FileRange {
     return { path: this.#file.path, position: 0, bytes: OURS_END };
   }

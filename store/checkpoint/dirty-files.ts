@@ -94,7 +94,7 @@ export class DirtyFiles {
   }
 }
 
-/** Empties `paths`, which may be very many; returns them and `others`, each once. */
+/** Empties `paths`, which may be large. Returns its paths and `others`, without duplicates. */
 function takeAll(paths: Set<string>, others: readonly string[]): string[] {
   for (const path of others) paths.add(path);
   const all = [...paths];

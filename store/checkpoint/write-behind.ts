@@ -48,7 +48,7 @@ const RETRY_DELAY_MS = 1000;
 /** Size of a slice: small enough not to delay messages noticeably. */
 const SLICE_QUEUES = 128;
 const SLICE_MS = 1;
-/** A pass pauses while the writer has this many queues, because those with full rings are urgent. */
+/** A pass pauses while the writer has this many queues, because queues with full rings come first. */
 const BACKLOG_MAX = 2 * BATCH_QUEUES;
 const SLICE_EXTENTS = 256;
 const SLICE_INDEX_BYTES = 128 * 1024;

@@ -1,8 +1,8 @@
 /**
- * Reads all compacted files again and again, slowly, as `repair/log-patrol.ts` reads the log. It is
- * an ordinary reader: the queue notes the damage that a read meets, and is then repaired.
+ * Reads all compacted files again and again, slowly, as `repair/log-patrol.ts` reads the log. The
+ * patrol is an ordinary reader: the queue notes the damage that a read meets, and is then repaired.
  *
- * Its position is a queue offset, so the files may be replaced or cut between two reads.
+ * The patrol's position is a queue offset, so the files may be replaced or cut between two reads.
  */
 import { requireDiskError } from '../files/store-error.ts';
 import { BatchQueue } from '../queues/batch-queue.ts';
@@ -25,9 +25,9 @@ interface Unread {
 export class CompactedPatrol {
   readonly #parts: QueueParts & JobParts;
   readonly #bytesPerSecond: number;
-  /** The rest of this pass. The last one is being read. */
+  /** The queues that are left in this pass. The last queue is being read. */
   #unread: Unread[] = [];
-  /** What may be read now; negative during a pause. */
+  /** The bytes that may be read now; negative during a pause. */
   #allowedBytes = 0;
   #job: Job | undefined;
 
@@ -80,7 +80,7 @@ export class CompactedPatrol {
   }
 }
 
-/** None if the files are damaged, or the topic was deleted meanwhile. */
+/** Returns no records if the files are damaged, or the topic was deleted meanwhile. */
 function readNext({ compacted, from }: Unread): Buffer[] {
   return compactedOf(compacted.queue) === compacted ? (compacted.read(from) ?? []) : [];
 }

@@ -1,9 +1,9 @@
 /**
  * The compacted files of one queue, kept in step with the queue in the log.
  *
- * Invariants: the files have only messages that are on disk in the log, or were; `copiedEnd` is not
- * after the end of the queue; and unless the queue `lacksKeys`, it is not before the first message
- * that the log has. At most one job changes the files, and anything else cancels it first.
+ * Invariants: the files have only messages that are or were on disk in the log. `copiedEnd` is not
+ * after the end of the queue. Unless the queue `lacksKeys`, `copiedEnd` is not before the first message
+ * in the log. At most one job changes the files, and any other change cancels that job first.
  */
 import { assert, DiskError, type Log } from '../../runtime/mod.ts';
 import { StoreError } from '../files/store-error.ts';
@@ -41,7 +41,7 @@ type Fill = (write: WriteRecords) => Work<QueueState>;
 export class CompactedQueue {
   readonly queue: ConsumeQueue;
   job: Job | undefined;
-  /** Whether the other brokers were asked in vain for what it lacks. */
+  /** Whether the other brokers were asked in vain for the messages that the queue lacks. */
   isLackAccepted = false;
   readonly #parts: QueueParts;
   readonly #path: string;
@@ -62,13 +62,13 @@ export class CompactedQueue {
     this.#knowledge = wasCrash ? 'torn' : 'none';
   }
 
-  /** Throws `DiskError`, like all that uses it. */
+  /** Throws `DiskError`, as do all members that use the state. */
   get state(): QueueState {
     if (this.#knowledge !== 'loaded') this.#load();
     return this.#state;
   }
 
-  /** Whether readers of what has left the log must wait, because another broker may have more. */
+  /** Whether readers of messages that have left the log must wait, as another broker may have more. */
   get awaitsCopy(): boolean {
     return this.state.lacksKeys && !this.isLackAccepted && this.#parts.log.segments.hasCopies;
   }
@@ -86,7 +86,7 @@ export class CompactedQueue {
     return queue.minOffset;
   }
 
-  /** Like `logStart`, but too high in doubt. Only records from here on may leave the files. */
+  /** Like `logStart`, but too high if in doubt. Only records from here on may leave the files. */
   get #sureLogStart(): number {
     const { logStart, queue } = this;
     if (this.#isInLog(logStart)) return logStart;
@@ -105,7 +105,7 @@ export class CompactedQueue {
     return first < queue.maxOffset ? queue.logOffsetOf(first) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether a compaction is worth its writes, or the log no longer has all that is not clean. */
+  /** Whether a compaction is worth its writes, or some uncompacted messages have left the log. */
   get isDue(): boolean {
     const { cleanEnd, isDamaged } = this.state;
     if (isDamaged || cleanEnd >= this.#pairs.end) return false;
@@ -113,7 +113,7 @@ export class CompactedQueue {
     return dirtyBytes > 0 && (3 * dirtyBytes >= this.bytes || cleanEnd < this.logStart);
   }
 
-  /** Some records from `from` on, none at the end. Undefined while the files are damaged. */
+  /** Some records from `from` on; empty at the end. Undefined while the files are damaged. */
   read(from: number, recordsMax?: number): Buffer[] | undefined {
     if (this.state.isDamaged) return undefined;
     return this.#attempt(() => this.#pairs.read(from, recordsMax));
@@ -228,7 +228,7 @@ export class CompactedQueue {
     if (copiedEnd > this.queue.nextOffset) this.restartAt(copiedEnd);
   }
 
-  /** The queue, of which the log has no message, goes on at `end`. With 0 its files are removed. */
+  /** Lets the queue, which has no message in the log, go on at `end`. With 0 its files are removed. */
   restartAt(end: number): void {
     const { queue } = this;
     assert(this.#hasLeftLog, 'no message in the log of a queue that jumps');
@@ -237,7 +237,7 @@ export class CompactedQueue {
     this.#parts.extents.restart(queue);
   }
 
-  /** `logStart` alone does not show it: a power cut may have zeroed the queue's first entries. */
+  /** `logStart` alone is not enough: a power cut may have zeroed the queue's first entries. */
   get #hasLeftLog(): boolean {
     const { lastRecord, maxOffset, nextOffset } = this.queue;
     if (this.logStart === nextOffset) return true;
@@ -279,7 +279,7 @@ export class CompactedQueue {
     }
     const { end } = this.#pairs;
     const state = { ...NEW_STATE, reliedEnd: end, ...saved };
-    // Then the files were removed by hand: the last record is never compacted away.
+    // An empty queue with a clean part was removed by hand: compaction never removes the last record.
     const isGone = !isDamaged && end === 0 && state.cleanEnd > 0;
     const copiedEnd = Math.max(state.copiedEnd, end);
     this.#state = isGone ? NEW_STATE : { ...state, copiedEnd, isDamaged };
@@ -296,7 +296,7 @@ export class CompactedQueue {
     return new KeptRecord().read(last).view.storeTimestamp === timeMs;
   }
 
-  /** The log has the replaced messages from its start on; the older ones are gone. */
+  /** The log still has the replaced messages from its start on. Older messages are gone. */
   #copyAgain(reason: string): void {
     const logStart = this.#sureLogStart;
     if (logStart > 0) this.#noteLack(reason, {});
@@ -305,7 +305,7 @@ export class CompactedQueue {
 
   #cutTo(end: number): void {
     const { cleanEnd, copiedEnd, isDamaged, reliedEnd } = this.state;
-    // The state first: if the files stay longer after a crash, the start cuts them again.
+    // Save the state first: if a crash leaves the files too long, the next start cuts them again.
     this.#save({ copiedEnd: Math.min(copiedEnd, end), cleanEnd: Math.min(cleanEnd, end) });
     if (!isDamaged) this.#attempt(() => this.#pairs.cutTo(end));
     // Without records, there is no clean part either.

@@ -1,6 +1,6 @@
 /**
- * Serves a compacted queue. Its clean part, and all that has left the log, comes from its files; newer
- * messages come from the log as in any queue. A read that begins in a hole gets the next messages.
+ * Serves a compacted queue. The clean part, and all messages that have left the log, come from the
+ * queue's files. Newer messages come from the log. A read that begins in a hole gets the next messages.
  */
 import { RECORD, viewOf, writeViewLong } from '../../protocol/mod.ts';
 import { queueOffset } from '../log/offsets.ts';
@@ -21,7 +21,7 @@ import { offsetOf } from './rewrite.ts';
  */
 const BEYOND_LOG = 2 ** 52;
 const OFFSETS_PER_QUEUE = 2 ** 40;
-/** For a place that does not fit. */
+/** The log offset for a queue id or queue offset that does not fit these bits. */
 const NOWHERE = Number.MAX_SAFE_INTEGER;
 
 const shown = new KeptRecord();
@@ -31,7 +31,7 @@ export interface ReadParts {
   readonly properties: PropertyReader;
 }
 
-/** Where the part of the queue ends that is read from its files. */
+/** The end of the part of the queue that is read from its files. */
 export function filesEndOf(compacted: CompactedQueue): number {
   const end = Math.max(compacted.state.cleanEnd, compacted.logStart);
   return Math.min(end, compacted.queue.maxOffset);
@@ -86,7 +86,7 @@ export function findCompacted(
   return record && offsetOf(record) === offset ? withLogOffset(compacted, record) : undefined;
 }
 
-/** Undefined unless `logOffset` is that of a message that has left the log. */
+/** Undefined unless `logOffset` belongs to a message that has left the log. */
 export function placeOf(logOffset: number): { queueId: number; offset: number } | undefined {
   if (logOffset < BEYOND_LOG || logOffset >= NOWHERE) return undefined;
   const place = logOffset - BEYOND_LOG;
@@ -113,7 +113,7 @@ function statusOf(found: Buffer[] | undefined, taken: Buffer[]): QueueRead['stat
   return taken.length > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE';
 }
 
-/** Clients name a message by its log offset when they send it back, so it must not be a wrong one. */
+/** Clients name a message by its log offset when they send it back, so the offset must not be wrong. */
 function withLogOffset({ logStart, queue }: CompactedQueue, record: Buffer): Buffer {
   const offset = offsetOf(record);
   const logOffset =

@@ -67,7 +67,7 @@ export interface CompactionFacts {
   readonly incompleteQueues: number;
 }
 
-/** Queues that wait for a kind of job, and the one that has it. */
+/** The queues that wait for one kind of job, and the running job. */
 interface Lane {
   readonly waiting: Set<CompactedQueue>;
   readonly workOf: (compacted: CompactedQueue) => Work;
@@ -79,7 +79,7 @@ export class Compaction {
   readonly counts = { compactions: 0, failures: 0 };
   /** Called when a queue turns out to lack old messages. */
   onLack: () => void = () => undefined;
-  /** Called every second for each queue that lacks some, if the store has replicas. */
+  /** Called every second for each queue that lacks messages, if the store has replicas. */
   whileLacking: (areReadersWaiting: boolean) => void = () => undefined;
   readonly lending: RetentionHold = {
     name: 'a copy of compacted topics',
@@ -187,7 +187,7 @@ export class Compaction {
     for (const compacted of this.all) compacted.followCut();
   }
 
-  /** The log from here on has the only copy of some messages. Not even a full disk removes it. */
+  /** From this offset on, the log has the only copy of some messages. Even a full disk keeps that part. */
   get neededFrom(): number {
     return this.all.reduce((first, { neededFrom }) => Math.min(first, neededFrom), Infinity);
   }
@@ -200,7 +200,7 @@ export class Compaction {
     }
   }
 
-  /** Runs `work` in place of the queue's job. Resolves also if it is cancelled. */
+  /** Runs `work` in place of the queue's job. Resolves even if the work is cancelled. */
   run(compacted: CompactedQueue, work: Work): Promise<void> {
     compacted.job?.cancel();
     return new Promise((resolve, reject) => {

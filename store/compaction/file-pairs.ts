@@ -1,11 +1,11 @@
 /**
- * The files of one compacted queue, in RocketMQ's format. They come in pairs with the same name: a
- * file of records, and a file with a unit (`queues/batch-unit.ts`) for each of them. The name is the
- * position of the first record, and each record has its position where it had its log offset.
+ * The files of one compacted queue, in RocketMQ's format. They come in pairs with the same name: a file
+ * of records, and a file with a unit (`queues/batch-unit.ts`) for each record. The name is the position
+ * of the first record. Each record has its position in the field for its log offset.
  *
  * Invariants: queue offsets ascend, with holes; no pair is empty; a unit is written only after its
- * record is on disk (`pair-writer.ts`). Whatever breaks them is a `StoreError`, and `salvage.ts` then
- * rebuilds the files from the records. Units have no checksum, so each one that decides something is
+ * record is on disk (`pair-writer.ts`). A broken invariant is a `StoreError`, and `salvage.ts` then
+ * rebuilds the files from the records. Units have no checksum, so each unit that decides something is
  * compared with its record.
  */
 import {
@@ -75,8 +75,8 @@ export class FilePairs {
   }
 
   /**
-   * `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. That is dropped
-   * if its first queue offset `isInLog`.
+   * `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. That end is
+   * dropped if its first queue offset `isInLog`.
    */
   load(mayBeTorn: boolean, isInLog: (offset: number) => boolean): void {
     this.all.length = 0;
@@ -102,7 +102,7 @@ export class FilePairs {
     throw this.#damaged('files are missing or left over');
   }
 
-  /** The first records from queue offset `from` on; none at the end. */
+  /** The first records from queue offset `from` on; empty at the end. */
   read(from: number, recordsMax: number = RUN.records): Buffer[] {
     const pair = this.all.find(({ end }) => end > from);
     if (pair === undefined) return [];
@@ -218,7 +218,7 @@ export class FilePairs {
       if (!unit.isWritten) throw this.#damaged(`a unit of file ${pair.start}`);
       return unit.first < offset;
     });
-    // A wrong unit that has misled the search is one of these two.
+    // If a wrong unit has misled the search, it is one of these two units.
     if (index > 0) this.#requireUnit(pair, index - 1);
     if (index < pair.count) this.#requireUnit(pair, index);
     return index;

@@ -18,20 +18,20 @@ export class KeptRecord {
   readonly view = new RecordView();
   readonly properties = new PropertyList();
 
-  /** Shows the record at the start of `bytes`. Throws `MalformedFrame`. */
+  /** Points this object to the record at the start of `bytes`. Throws `MalformedFrame`. */
   read(bytes: Buffer): this {
     const { propertiesEnd, propertiesStart } = this.view.read(bytes);
     this.properties.read(bytes, propertiesStart, propertiesEnd);
     return this;
   }
 
-  /** Like `read`; false unless it is a whole record that belongs at this place of its files. */
+  /** Like `read`, but returns false unless a whole record is there that belongs at this position. */
   readsAt(bytes: Buffer, position: number): boolean {
     const isWhole = scanned.read(bytes, viewOf(bytes), 0, bytes.length) > 0 && !scanned.isChanged;
     return isWhole && scanned.headerBytes === 0 && this.read(bytes).view.logOffset === position;
   }
 
-  /** Gives the shown record, which is in `bytes`, another place. A seal is renewed for it. */
+  /** Gives the current record, which is in `bytes`, another position, and renews its seal. */
   moveTo(bytes: Buffer, position: number): void {
     const { propertiesEnd, size } = this.view;
     const view = viewOf(bytes);
@@ -39,7 +39,7 @@ export class KeptRecord {
     if (size - propertiesEnd === SEAL_BYTES) seal.at(bytes, view, 0, size).write(position, 0);
   }
 
-  /** All of `KEYS`, as in RocketMQ. Empty if there is none; such a message is never removed. */
+  /** The whole property `KEYS`, as in RocketMQ. A message with an empty key is never removed. */
   get key(): string {
     return this.properties.get(PROPERTY.KEYS) ?? '';
   }

@@ -10,7 +10,7 @@ const FILL_MAX = 0.8;
 
 export class NewestOffsets {
   readonly #hashes: Int32Array;
-  /** One more than the offset; 0 in a free slot. */
+  /** For each slot, the offset plus one; 0 in a free slot. */
   readonly #ends: Float64Array;
   readonly #sought = new Int32Array(WORDS);
   readonly #soughtBytes = Buffer.from(this.#sought.buffer);

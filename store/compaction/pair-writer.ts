@@ -22,7 +22,7 @@ export interface PairSizes {
   readonly unitsBytes: number;
 }
 
-/** RocketMQ's rule: whole units, and a file of records that is a multiple of the other, at least 5. */
+/** RocketMQ's rule: whole units, and a records file that is a multiple (5 or more) of the units file. */
 export function pairSizesOf(wanted: PairSizes): PairSizes {
   const unitsBytes = wanted.unitsBytes - (wanted.unitsBytes % UNIT_BYTES);
   const times = Math.floor(wanted.recordsBytes / unitsBytes);
@@ -36,7 +36,7 @@ export class PairWriter {
   readonly #pairs: FilePairs;
   readonly #sizes: PairSizes;
   readonly #record = new KeptRecord();
-  /** It is in `#pairs` from its first commit on. */
+  /** The pair being written. It is in `#pairs` from its first commit on. */
   #pair: Pair | undefined;
   readonly #units: Unit[] = [];
   #unwritten: Buffer[] = [];

@@ -21,11 +21,11 @@ const ROCKETMQ_PROGRESS = ['position-checkpoint', 'position-checkpoint.bak'];
 
 /** All numbers are queue offsets. */
 export interface QueueState {
-  /** Messages before it need the log no more. It may be after the last record. */
+  /** Messages before this offset no longer need the log. The offset may be after the last record. */
   readonly copiedEnd: number;
-  /** Before it, each key has one message. */
+  /** Before this offset, each key has one message. */
   readonly cleanEnd: number;
-  /** Messages were removed because of later ones before it. */
+  /** Messages before this offset may have caused the removal of older messages with their key. */
   readonly reliedEnd: number;
   /** Messages that have left the log are missing. */
   readonly lacksKeys: boolean;
@@ -61,7 +61,7 @@ export function compactedQueuesIn(disk: Disk, folder: string): string[] {
 
 /** Durably removes the files of a topic, or those of a queue if `path` is `TOPIC/QUEUE`. */
 export function removeCompacted(parts: PairsParts, root: string, path: string): void {
-  // RocketMQ would take the first messages of the next topic with this name for compacted ones.
+  // RocketMQ would treat the first messages of the next topic with this name as compacted.
   for (const name of ROCKETMQ_PROGRESS) discard(parts, `${root}/${name}`);
   for (const parent of PARENTS) discard(parts, `${root}/${parent}/${path}`);
 }
@@ -79,7 +79,7 @@ export class QueueFolders {
     this.next = { records: `${this.#own}/new/records`, units: `${this.#own}/new/units` };
   }
 
-  /** Empty for the files of RocketMQ. Without the numbers if it is damaged. */
+  /** Empty for the files of RocketMQ. If the state is damaged, the result lacks the offsets. */
   readState(): Partial<QueueState> {
     try {
       const text = readText(this.#parts.files.disk, `${this.#own}/state.json`);
@@ -97,14 +97,14 @@ export class QueueFolders {
     replaceFile(this.#parts.files.disk, `${this.#own}/state.json`, encode(state));
   }
 
-  /** Makes the folders `next`, empty. */
+  /** Creates the folders `next`, or empties them. */
   beginNext(): void {
     this.settle();
     const { disk } = this.#parts.files;
     for (const folder of [this.next.records, this.next.units]) makeDurableFolder(disk, folder);
   }
 
-  /** The files in `next`, which must be on disk, replace those in `live`. */
+  /** The files in `next`, which must be on disk, replace the files in `live`. */
   useNext(state: QueueState): void {
     const { files } = this.#parts;
     replaceFile(files.disk, `${this.#own}/new/state.json`, encode(state));

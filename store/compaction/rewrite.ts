@@ -2,9 +2,9 @@
  * Compaction itself: copies the records that must stay into new files.
  *
  * It first notes the newest offset of each key in the part that is not clean, as far as the table has
- * room. Then it copies all records but those with a newer one, and but old tombstones. A tombstone
- * is old when it has left the log and an earlier pass has removed the values of its key. So a consumer
- * that has just read such a value still gets the tombstone.
+ * room. Then it copies all records except replaced records and old tombstones. A tombstone is old when
+ * it has left the log and an earlier pass has removed the values of its key. So a consumer that has
+ * just read such a value still gets the tombstone.
  *
  * The last record always stays: RocketMQ takes the end of the queue from it.
  */
@@ -45,7 +45,7 @@ export function* rewrite(plan: Rewrite): Work<number> {
   return notedEnd;
 }
 
-/** The queue offset after the last of some records. */
+/** The queue offset after the last of these records. */
 export function endOf(records: readonly Buffer[]): number {
   return offsetOf(records.at(-1) as Buffer) + 1;
 }

@@ -93,7 +93,7 @@ function listFiles({ disk }: OpenFiles, folder: string): string[] {
   return wasReplacing ? [...paths, ...pathsIn(`${folder}/compacting`)] : paths;
 }
 
-/** Finds the records of a file one by one. After bytes that are none, it searches for the next. */
+/** Finds the records of a file one by one. After invalid bytes, it searches for the next record. */
 class FileScan {
   head: Buffer | undefined;
   /** Whether the last step has passed bytes that may have been records. */

@@ -20,7 +20,7 @@ import { resultOf, type Work } from './work.ts';
 export interface OfferedQueue {
   readonly topic: string;
   readonly queueId: number;
-  /** The first message in the log that goes with the offer. */
+  /** The first message in the log that belongs to the offer. */
   readonly logStart: number;
   readonly copiedEnd: number;
   readonly cleanEnd: number;
@@ -29,13 +29,13 @@ export interface OfferedQueue {
 }
 
 export interface Offer {
-  /** Where the log begins that goes with it. */
+  /** The start of the log that belongs to the offer. */
   readonly logOffset: number;
   readonly queues: readonly OfferedQueue[];
 }
 
 export interface OfferSource {
-  /** Resolves with consecutive records from `offset` on; with none at the end. */
+  /** Resolves with consecutive records from `offset` on, or with no bytes at the end. */
   fetch(queue: OfferedQueue, offset: number): Promise<Buffer>;
   /** Throws if the store must no longer be changed. */
   requireWanted(): void;
@@ -49,7 +49,7 @@ export interface TransferParts {
 }
 
 export class CompactedTransfer {
-  /** The start of the log whose offer this store has taken whole. */
+  /** The `logOffset` of the offer that this store has taken completely. */
   takenFor: number | undefined;
   readonly #parts: TransferParts;
   /** The queues that still lacked messages after the last offer. */
@@ -60,8 +60,9 @@ export class CompactedTransfer {
   }
 
   /**
-   * For a log that begins at `logOffset`, which this one has. Each topic has at least one entry.
-   * Undefined while a queue is repaired: with a start that is too low, the receiver would lack messages.
+   * The offer for a log that begins at `logOffset`, which this log must have. Each topic gets an entry.
+   * Undefined while a queue is repaired: with a start that is too low, the receiver would lack
+   * messages.
    */
   offer(logOffset: number): Offer | undefined {
     const { compaction, queues, repair } = this.#parts;
@@ -85,7 +86,10 @@ export class CompactedTransfer {
     return isCertain ? { logOffset, queues: offered } : undefined;
   }
 
-  /** What `OfferSource` fetches. Undefined if the topic is not compacted, or the queue is being repaired. */
+  /**
+   * Serves `OfferSource.fetch`. Undefined if the topic is not compacted, or the queue is being
+   * repaired.
+   */
   async read(topic: string, queueId: number, offset: number): Promise<Buffer | undefined> {
     const { cold, compaction, queues } = this.#parts;
     const read = (): Buffer[] | undefined => {
@@ -131,7 +135,7 @@ export class CompactedTransfer {
     this.#unfilled = new WeakSet(this.#lacking);
   }
 
-  /** Throws `StoreError` if messages lie between the taken records and a log that begins there. */
+  /** Throws `StoreError` if messages lie between the taken records and a log that begins at `logOffset`. */
   requireStart(logOffset: number): void {
     if (logOffset <= (this.takenFor ?? logOffset)) return;
     const reason = `its log begins at ${logOffset}, compacted topics were copied for ${this.takenFor}`;

@@ -50,7 +50,7 @@ export class Job {
   readonly #onEnd: (error?: unknown) => void;
   isOver = false;
 
-  /** `onEnd` is called once, in a later turn or by `cancel`, with what the work has thrown. */
+  /** `onEnd` is called once, in a later turn or by `cancel`, with the error of the work, if any. */
   constructor(parts: JobParts, work: Work, onEnd: (error?: unknown) => void) {
     this.#parts = parts;
     this.#work = work;

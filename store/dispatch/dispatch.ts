@@ -42,7 +42,7 @@ export class Dispatch {
   confirmedEnd = 0;
   /** Log offset of the last message; -1 if there is none. */
   lastRecord = -1;
-  /** Store time of that message; 0 if there is none. */
+  /** Store time of the last message; 0 if there is none. */
   lastTimestamp = 0;
 
   constructor(
@@ -79,8 +79,8 @@ export class Dispatch {
   }
 
   /**
-   * Lets the queue go on at the offset of a record, which must be registered next. `change` does
-   * that to the entries, after the queue's earlier messages are dispatched.
+   * Lets the queue go on at the offset of a record, which must be registered next. `change` adapts the
+   * queue's entries, after its earlier messages are dispatched.
    */
   jump(
     queue: ConsumeQueue,
@@ -93,7 +93,7 @@ export class Dispatch {
     queue.nextOffset = queueOffset;
   }
 
-  /** Until it is made, `nextOffset` and `maxOffset` of the topic's queues cannot be compared. */
+  /** While a jump is pending, `nextOffset` and `maxOffset` of the topic's queues cannot be compared. */
   hasJump(topic: string): boolean {
     return this.#jumps.some((jump) => jump.topic === topic);
   }

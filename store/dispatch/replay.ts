@@ -38,12 +38,12 @@ export class Replay {
   #queuesEnd: number;
   readonly #position = new RecordPosition();
   readonly #properties: RecordProperties = { buffer: Buffer.alloc(0), scan: new PropertyScan() };
-  /** The topic of the last record; the next one often has the same. */
+  /** The topic of the last record. The next record often has the same topic. */
   #topic: StoredTopic | undefined;
   /** Store time of the newest message; 0 if there was none. */
   lastTimestamp = 0;
 
-  /** Queues already have all messages before `queuesEnd`; these are added only to the index. */
+  /** Queues already have all messages before `queuesEnd`, so those are added only to the index. */
   constructor(parts: ReplayParts, queuesEnd: number) {
     this.#parts = parts;
     this.#queuesEnd = queuesEnd;

@@ -19,14 +19,14 @@ import { StoreError } from './store-error.ts';
 /** The system is assumed to keep data for this long after its last use. */
 const CACHED_MS = 5000;
 const KNOWN_MAX = 4096;
-/** A search by key needs one for each entry of the index that it passes. */
+/** A search by key needs one attempt for each entry of the index that it passes. */
 const ATTEMPTS_MAX = 256;
 const WAITING_MAX = 10_000;
 const BATCH_CALLERS = 128;
 /** One attempt collects about this many ranges at most, so that other callers get their turn. */
 const MISSING_MAX = 1024;
 const BLOCK_BYTES = 16 * 1024;
-/** Ends an attempt. One object for all, because making an error takes microseconds. */
+/** Ends an attempt. All attempts share this object, because making an error takes microseconds. */
 const NOT_LOADED = new Error('The data must be loaded first');
 
 /** The result of a read that must be repeated. */
@@ -40,7 +40,7 @@ interface Caller {
   readonly done: () => void;
 }
 
-/** What was loaded for one caller. Other callers cannot make it load that again. */
+/** The ranges loaded for one caller. Other callers cannot force it to load them again. */
 interface Progress {
   attempts: number;
   readonly loaded: Set<string>;
@@ -64,7 +64,7 @@ export class ColdFiles {
     this.#background = background;
   }
 
-  /** The result or the error of `read`: at once if nothing is cold. After `stop` none comes. */
+  /** The result or the error of `read`, at once if nothing is cold. After `stop`, it never settles. */
   whenLoaded<T>(read: () => T): T | Promise<T> {
     const first = this.#attempt(read);
     if (first !== NOT_LOADED) return first as T;
@@ -119,8 +119,8 @@ export class ColdFiles {
   }
 
   /**
-   * Returns false if `read` has run through. Otherwise `done` is called when it has. Errors of the
-   * disk are ignored: the caller meets them again in its own read.
+   * Returns false if `read` has completed. Otherwise `done` is called when `read` has completed. Errors
+   * of the disk are ignored: the caller meets them again in its own read.
    */
   delays(read: () => void, done: () => void, before?: Progress): boolean {
     try {
@@ -133,7 +133,7 @@ export class ColdFiles {
     return this.#loadsMissing(progress, () => this.delays(read, done, progress) || done());
   }
 
-  /** Like `map`. In an attempt, what the items lack is loaded together. */
+  /** Like `map`. In an attempt, the missing data of all items is loaded together. */
   readEach<I, T>(items: Iterable<I>, read: (item: I) => T): T[] {
     const [results, missing]: [T[], FileRange[]] = [[], []];
     for (const item of items) {
@@ -177,7 +177,7 @@ export class ColdFiles {
     this.require(Array.from({ length }, (_, index) => blockAt(index)));
   }
 
-  /** Calls `done` when the ranges are loaded. Returns false, and does not, if too many wait. */
+  /** Calls `done` when the ranges are loaded. If too many callers wait, only returns false. */
   loads(ranges: readonly FileRange[], done: () => void): boolean {
     if (this.#waiting.length >= WAITING_MAX) return false;
     this.#waiting.push({ ranges, done });
@@ -206,7 +206,7 @@ export class ColdFiles {
     }
   }
 
-  /** Loads what has ended the last attempt. Returns false if the caller must block instead. */
+  /** Loads the data that the last attempt lacked. Returns false if the caller must block instead. */
   #loadsMissing(progress: Progress, done: () => void): boolean {
     const missing = this.#missing;
     if (++progress.attempts > ATTEMPTS_MAX) return false;

@@ -79,7 +79,7 @@ export class DledgerFolder {
     this.#disk.syncFolder(this.path);
   }
 
-  /** Without it, RocketMQ goes through the whole log to fill its queues. */
+  /** Without this file, RocketMQ goes through the whole log to fill its queues. */
   async saveCommitted(endIndex: number): Promise<void> {
     await this.#disk.remove(`${this.path}/index`);
     const text = `endIndex=${endIndex}\ncommittedIndex=${endIndex}\n`;
@@ -182,7 +182,7 @@ function moveFiles(disk: Disk, { dataFolder, files }: DledgerFolder, target: str
   for (const changed of [target, dataFolder]) disk.syncFolder(changed);
 }
 
-/** Removes only DLedger's own files: the plain log may now be in this folder, also by a link. */
+/** Removes only DLedger's own files: the plain log may now be in this folder, even through a link. */
 async function removeLeftovers(disk: Disk, path: string): Promise<void> {
   for (const { name } of disk.list(path).filter((entry) => OWN_NAME.test(entry.name))) {
     await disk.remove(`${path}/${name}`);

@@ -38,7 +38,7 @@ export class JsonChecksum {
   }
 }
 
-/** A whole second, since some file systems keep no more. Even an edit at once gets a later one. */
+/** A whole second, as some file systems keep no more. Even an immediate edit gets a later time. */
 export function checksumTimeMs(nowMs: number): number {
   return 1000 * Math.max(1, Math.floor((nowMs - LAG_MS) / 1000) - 1);
 }

@@ -1,24 +1,24 @@
 /**
- * The folders of a log that is spread over several disks. As in RocketMQ, a file may be in any of
- * them, and only its name says where it belongs in the log. New files go to the writable folders in
- * turn. Files in a read-only folder are still read, filled up and removed.
+ * The folders of a log that is spread over several disks. As in RocketMQ, a file may be in any of them,
+ * and only its name says where it belongs in the log. New files go to the writable folders in turn.
+ * Files in a read-only folder are still read, filled up and removed.
  *
- * A DLedger log has the files with entries in its own folder, and those from before in the plain one.
+ * A DLedger log has its files with entries in its own folder, and older files in the plain folder.
  *
  * Invariant: no name is in two folders.
  *
- * A disk that is not mounted takes its files with it. If these are the oldest or the newest ones, the
- * rest looks like a whole log. So the folders of each start are noted, and compared at the next.
+ * The files of a disk that is not mounted are missing. If they are the oldest or the newest files, the
+ * rest looks like a whole log. So each start notes its folders, and the next start compares them.
  */
 import { type Disk, makeDurableFolder, readText } from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
 import { storeFolders, writeText } from './store-files.ts';
 
-/** In the store's root; not empty while the log has several folders. Tools have no other way to know. */
+/** A file in the store's root that lists the log's folders, if there are several. Tools depend on it. */
 const NOTE = 'gantry-log-folders';
 
 /**
- * Undefined if the log has only one folder. `entriesFolder` is that of a DLedger log. Throws a
+ * Undefined if the log has only one folder. `entriesFolder` is the folder of a DLedger log. Throws a
  * `StoreError` if a folder has gone. Call `noteLogFolders` when the files are loaded.
  */
 export function openLogFolders(
@@ -96,7 +96,7 @@ export function describeDuplicateFile(
   return `its file "${name}" is both in ${folders.join(' and in ')}. ${advice}`;
 }
 
-/** A file that is only made ready begins with zeros. */
+/** A file that was only preallocated begins with zeros. */
 function hasRecords(disk: Disk, path: string): boolean {
   const head = Buffer.alloc(4);
   const file = disk.open(path, 'read');
@@ -118,7 +118,7 @@ interface SpreadOptions {
 interface LogFoldersOptions {
   readonly writable: readonly string[];
   readonly readOnly: readonly string[];
-  /** Of a DLedger log: the read-only folder that gets files without entries all the same. */
+  /** For a DLedger log: the read-only folder that still gets the files without entries. */
   readonly plainFolder?: string;
   readonly fileBytes: number;
   /** A folder is passed over if a new file would fill its disk above this share. */
@@ -143,7 +143,7 @@ export class LogFolders {
     for (const folder of options.writable) makeDurableFolder(disk, folder);
   }
 
-  /** The folder of the file that gets the next bytes after `end`, and how many still fit into it. */
+  /** The folder of the file that gets the next bytes after `end`, and the room left in that file. */
   findCurrentFile(end: number): { folder: string; leftBytes: number } | undefined {
     const { fileBytes } = this.#options;
     const folder = this.find(end - (end % fileBytes));

@@ -15,7 +15,7 @@ export class OpenFiles {
   /** Least recently used first. */
   readonly #entries = new Map<string, Entry>();
 
-  /** The last of `#entries`, if it is known. Most accesses go to the same file as before. */
+  /** The newest of `#entries`, if known. Most accesses go to the same file as before. */
   #newest: Entry | undefined;
 
   constructor(disk: Disk, filesMax: number) {

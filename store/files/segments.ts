@@ -32,7 +32,7 @@ export interface SegmentsDeps {
 
 /** Which faults are accepted in the files of a folder. */
 export type LoadMode =
-  /** None, as in RocketMQ. */
+  /** No faults, as in RocketMQ. */
   | 'strict'
   /** The last file may be too short, because a power failure came right after its creation. */
   | 'shortEnd'
@@ -72,7 +72,7 @@ export class Segments {
         // The process died after creating the file and before setting its size.
         this.#remove(start);
       } else if (mode === 'derived' && !this.#follows(start)) {
-        // The file before it was lost, so nothing refers to this one.
+        // The previous file was lost, so nothing refers to this file.
         this.#remove(start);
       } else {
         const mayBeShort = mode === 'derived' || (mode === 'shortEnd' && isLast);
@@ -113,7 +113,7 @@ export class Segments {
     return restored;
   }
 
-  /** Like `restore`, but takes for granted that the files are there. */
+  /** Like `restore`, but assumes that the files exist. */
   assume(start: number, end: number): void {
     const length = Math.ceil((end - start) / this.fileBytes);
     this.#starts = Array.from({ length }, (_, index) => start + index * this.fileBytes);
@@ -172,7 +172,7 @@ export class Segments {
     return this.#path;
   }
 
-  /** Where `bytes` at `position` are, up to the end of their file. */
+  /** The file range of `bytes` at `position`, limited to the end of that file. */
   rangeAt(position: number, bytes: number): FileRange {
     const inFile = position % this.fileBytes;
     const path = this.pathOf(position - inFile);
@@ -272,8 +272,8 @@ export class Segments {
   }
 
   /**
-   * Like `read`, for files that can be rebuilt. It overwrites unreadable pages with zeros, so that
-   * they are ordinary damage, and the repair can write parts of them. No half entry stays before one.
+   * Like `read`, for files that can be rebuilt. Overwrites unreadable pages with zeros, so that they
+   * are ordinary damage and the repair can write parts of them. No half entry stays before such a page.
    */
   readOrClear(into: Buffer, position: number, entryBytes = 1): number {
     try {

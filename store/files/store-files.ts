@@ -11,10 +11,10 @@ import { StoreError } from './store-error.ts';
 
 /** The format of a new store. */
 const FORMAT_VERSION = 1;
-/** The log may have entries of DLedger, at which older versions would take it to end. */
+/** The log may have DLedger entries, which older versions would mistake for the end of the log. */
 const ENTRIES_FORMAT = 2;
 const TEXT_BYTES_MAX = 4096;
-/** RocketMQ and version 0.1 write digits. */
+/** The text in our `abort` file. RocketMQ and version 0.1 write digits. */
 const OWN_ABORT = 'gantry';
 const RENAMED_ABORT = 'gantry-stopped';
 const NOT_OURS = /^(?:lost\+found$|\.)/;
@@ -89,13 +89,13 @@ export function writeAbort(disk: Disk, folder: string): void {
   const path = `${folder}/abort`;
   if (disk.exists(`${folder}/${RENAMED_ABORT}`)) disk.rename(`${folder}/${RENAMED_ABORT}`, path);
   writeText(disk, path, OWN_ABORT);
-  // Earlier versions leave no renamed file. After a clean stop the store does not need this file.
+  // Earlier versions leave no renamed file. After a clean stop `gantry-log-end` is not needed.
   const logEnd = `${folder}/gantry-log-end`;
   if (!disk.exists(path) && disk.exists(logEnd)) {
     writeText(disk, logEnd, OWN_ABORT, true);
     disk.rename(logEnd, path);
   }
-  // Throws if there is still none: nobody would notice a crash.
+  // Throws if the file is still missing, because nobody would notice a crash.
   disk.open(path, 'create').close();
   disk.syncFolder(folder);
 }

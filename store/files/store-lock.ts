@@ -52,7 +52,7 @@ export async function lockStore(
   }
 }
 
-/** Earlier versions, and RocketMQ, let everybody read their files. The store's folder may have others. */
+/** Earlier versions and RocketMQ let everybody read their files. Unrelated files are not changed. */
 function makeStorePrivate(disk: Disk, options: LockOptions): void {
   if (disk.makePrivate === undefined) return;
   for (const folder of logFoldersOf(options)) disk.makePrivate(folder);
@@ -68,14 +68,14 @@ function logFoldersOf(options: LockOptions): Set<string> {
   return new Set(folders.map((folder) => folder.replace(/(?<!\/)\/+$/, '')));
 }
 
-/** Returns no lock if the disk refuses its files, because a broker must start on a full disk. */
+/** Returns no lock if the disk refuses the lock files, because a broker must start on a full disk. */
 async function lockLogFolder(
   disk: Disk,
   options: LockOptions,
   folder: string,
 ): Promise<FolderLock[]> {
   const isInside = options.dledgerId === undefined;
-  // Its disk may not be mounted. `openLogFolders` refuses the store then.
+  // The folder's disk may not be mounted. `openLogFolders` refuses the store then.
   const isGone = !disk.exists(folder) && notedFolders(disk, options.folder).includes(folder);
   if (isInside && isGone) return [];
   const locked = isInside ? folder : `${folder}${LOCK_FOLDER}`;

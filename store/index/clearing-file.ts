@@ -1,5 +1,5 @@
 /**
- * Reads of an index file that outlast a bad page. The page is overwritten with zeros, which lead to no
+ * Reads of an index file that survive a bad page. The page is overwritten with zeros, which lead to no
  * message. Otherwise no key could be added there, and the store would refuse all messages.
  */
 import type { OpenFile } from '../../runtime/mod.ts';

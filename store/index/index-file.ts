@@ -102,7 +102,7 @@ export class IndexFile {
     return this.#next <= 1;
   }
 
-  /** How many more entries it takes. */
+  /** How many more entries fit into the file. */
   get room(): number {
     return this.#size.entries - this.#next;
   }
@@ -111,7 +111,7 @@ export class IndexFile {
     return this.#next >= this.#size.entries;
   }
 
-  /** Whether the file can be a later state of the one that `header` describes. */
+  /** Whether the file can be a later state of the file that `header` describes. */
   hasGrownFrom(header: Buffer): boolean {
     const wasEmpty = header.readInt32BE(AT.next) <= 1;
     return (
@@ -151,7 +151,7 @@ export class IndexFile {
     this.#beginOffset = this.#endOffset = endOffset;
   }
 
-  /** Lets this new file use the memory of the `full` one, whose predecessors must be written. */
+  /** Lets this new file use the memory of the `full` file. All files before `full` must be written. */
   takeMemoryOf(full: IndexFile): void {
     this.#loadSlots(full.#loadedSlots);
   }
@@ -250,7 +250,7 @@ export class IndexFile {
     return this.#findEntry(hash, before) ?? this.#newestIn(slot);
   }
 
-  /** About the entry that was read last. */
+  /** Whether the entry that was read last matches the query. */
   #isHit({ before = Number.POSITIVE_INFINITY, endMs, hash }: IndexQuery, timeMs: number): boolean {
     const isInRange = timeMs <= endMs && this.#entryOffset < before;
     return isInRange && this.#entryView.getInt32(ENTRY.hash) === hash;
@@ -280,7 +280,7 @@ export class IndexFile {
     return number >= 0 && number < this.#next;
   }
 
-  /** Whether the entry just read belongs to the slot and refers to an older one. */
+  /** Whether the entry just read belongs to the slot and refers to an older entry. */
   #isInChain(slot: number, number: number): boolean {
     const isOfSlot = this.#entryView.getInt32(ENTRY.hash) % this.#size.slots === slot;
     return isOfSlot && this.#entryView.getInt32(ENTRY.previous) < number;
@@ -414,7 +414,7 @@ export class IndexFile {
     return HEADER_BYTES + this.#size.slots * SLOT_BYTES + number * ENTRY_BYTES;
   }
 
-  /** The entries of a popular key are close to each other, so the ones before it are read too. */
+  /** The entries of a popular key are close to each other, so the preceding entries are read too. */
   #readInChain(number: number): boolean {
     if (number >= this.#stagedFirst && this.#staged !== undefined) return this.#readEntry(number);
     const block = chainBlock;

@@ -22,7 +22,7 @@ export interface IndexFolderDeps extends SegmentsDeps {
 
 /** A file that is being created in the background. */
 interface NextFile {
-  /** Undefined until it is chosen. */
+  /** Undefined until the name is chosen. */
   name?: bigint;
   creation?: RunningWrites | undefined;
   state: 'running' | 'durable' | 'failed';
@@ -42,7 +42,7 @@ export class IndexFolder {
     this.#size = size;
   }
 
-  /** The existing files, oldest first. Removes those that were cut. */
+  /** The existing files, oldest first. Removes truncated files. */
   list(mode: 'afterStop' | 'afterCrash'): IndexFile[] {
     const { files } = this.#deps;
     this.#takeNext();
@@ -106,7 +106,7 @@ export class IndexFolder {
     return file;
   }
 
-  /** The process may have died after it had created the file, and before that was durable. */
+  /** The process may have died after it had created the file, and before the file was durable. */
   #noteUnsynced(newest: IndexFile | undefined): void {
     if (newest === undefined) return;
     this.unsynced.add(newest.path);

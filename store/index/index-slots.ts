@@ -1,10 +1,10 @@
 /**
- * The slots of an index file: for each one, the number of its newest entry. They are read page by
- * page when they are first needed, changed in memory, and written later. The pages are those of the file,
- * because the system must first read a page that is written only in part.
+ * The slots of an index file: for each slot, the number of its newest entry. Slots are read page by
+ * page when they are first needed, changed in memory, and written later. These pages match the file's
+ * pages, because the system must first read a page that is written only in part.
  *
- * The next file takes over this memory, page by page. Otherwise the 20 MB of each full file would
- * stay until the next full garbage collection, which may be hours away.
+ * The next file takes over this memory, page by page. Otherwise the 20 MB of each full file would stay
+ * until the next full garbage collection, which may be hours away.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { FileRange, OpenFile } from '../../runtime/mod.ts';
@@ -58,7 +58,7 @@ export class IndexSlots {
   /** The next file has taken over the memory: only changed pages are still valid. */
   #isHandedOver = false;
 
-  /** `former` must not change any more, and the slots before it must be written. */
+  /** `former` must not change any more, and the slots of all files before it must be written. */
   constructor(place: SlotsPlace, former?: IndexSlots) {
     this.#place = place;
     this.#bytes = former === undefined ? allocateZeros(place.count * SLOT_BYTES) : former.#bytes;

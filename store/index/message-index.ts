@@ -115,8 +115,8 @@ export class MessageIndex {
   }
 
   /**
-   * Opens the existing files after a crash of another broker: only those that end at or before
-   * `trustedMs`. Returns whether those were all.
+   * Opens the existing files after a crash of another broker, but only files that end at or before
+   * `trustedMs`. Returns whether all files were opened.
    */
   loadUpTo(trustedMs: number): boolean {
     const files = this.#folder.list('afterCrash');
@@ -212,9 +212,8 @@ export class MessageIndex {
   }
 
   /**
-   * Adds some buffered keys to the files, as far as that needs no wait for the disk, and starts in
-   * the background what the next ones need. Returns true if none is left. All other methods block
-   * to add them.
+   * Adds buffered keys to the files as far as possible without waiting for the disk, and prepares the
+   * next keys in the background. Returns true if no key is left. All other methods block to add them.
    */
   catchUp(): boolean {
     const { count } = this.#buffered;
@@ -242,7 +241,7 @@ export class MessageIndex {
     return this.findHash({ hash: keyHash(javaHash(`${topic}#${key}`)), ...limits });
   }
 
-  /** The same for a `keyHash`. */
+  /** Like `find`, for a `keyHash`. */
   findHash(query: IndexQuery): number[] {
     this.#flushKeys();
     const { before = Number.POSITIVE_INFINITY, beginMs, endMs, hitsMax } = query;
@@ -343,7 +342,7 @@ export class MessageIndex {
     for (;;) {
       const [file] = this.#files;
       if (file === undefined || this.#files.length === 1 || file.endOffset >= logMin) return;
-      // It is still being filled.
+      // The file is still being filled.
       if (!file.isFull) return;
       this.#folder.discard(file);
       this.#files.shift();

@@ -13,7 +13,7 @@ import {
 const JOURNAL_KINDS = [
   /** The group has consumed the queue up to the offset. */
   'commit',
-  /** The queue's next message gets the offset. For a queue without messages in the log. */
+  /** The queue's next message gets the offset. Used for a queue without messages in the log. */
   'end',
   'remove',
   /** Removes all queues whose names begin with the name. */
@@ -29,8 +29,8 @@ export type JournalChange = readonly [
   group: string,
   offset: number,
   /**
-   * Of a commit: the group has consumed what is before this log offset. It overrides `offset`.
-   * Of an end: the store time of the last message, if that is in tiered storage.
+   * In a commit: the group has consumed all before this log offset. It overrides `offset`. In an end:
+   * the store time of the last message, if that message is in tiered storage.
    */
   position?: number,
 ];

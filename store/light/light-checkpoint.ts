@@ -21,7 +21,7 @@ const TICK_MS = 1000;
 const SLICE_DELAY_MS = 1;
 /** About a millisecond of work. */
 const SLICE_PAGES = 8;
-/** A million queues are saved every minute, or after this much more log for each. */
+/** A table of a million queues is saved every minute, or after this many log bytes for each queue. */
 const PAUSE_MS_PER_QUEUE = 0.06;
 const LOG_BYTES_PER_QUEUE = 256;
 const LOG_BYTES_MIN = 256 * 1024 * 1024;
@@ -40,10 +40,10 @@ export interface LightCheckpointParts {
 interface Round {
   readonly header: TableHeader;
   readonly file: OpenFile;
-  /** Of the state, before the round. */
+  /** The state's `unsavedFrom` before the round. */
   readonly unsavedFrom: number;
   position: number;
-  /** The files of entries that it syncs. */
+  /** The files of entries that the round syncs. */
   written: readonly string[];
 }
 
@@ -62,7 +62,7 @@ export class LightCheckpoint {
     this.#path = `${parts.folder}/${TABLE_FILE}`;
   }
 
-  /** A start needs the log from here on; or infinite. */
+  /** A start needs the log from this offset on; infinite if it needs none. */
   get neededFrom(): number {
     return Math.min(this.#parts.state.unsavedFrom, this.#round?.unsavedFrom ?? Infinity);
   }
@@ -149,7 +149,7 @@ export class LightCheckpoint {
     }
   }
 
-  /** It needs no sync: the former offset is right too. */
+  /** This write needs no sync: the former offset is right too. */
   #moveLogEnd(): void {
     const { files, flushedEnd, state } = this.#parts;
     const logEnd = state.end;

@@ -31,10 +31,10 @@ export interface LightEntry {
   readonly logOffset: number;
   readonly queueOffset: number;
   readonly size: number;
-  /** Whether its record states another offset in the queue, or none. */
+  /** Whether the message's record states another offset in the queue, or no offset. */
   readonly isRenumbered: boolean;
   readonly tagsHash: number;
-  /** Its number in the table. */
+  /** The number of the queue in the table. */
   readonly queue: number;
   /** Numbers of entries, or 0. */
   readonly links: readonly number[];
@@ -122,7 +122,7 @@ export class LightEntries {
     }
   }
 
-  /** Drops the entries from `end` on. At a start, the files must have all before it. */
+  /** Drops the entries from `end` on. At a start, the files must have all entries before `end`. */
   endAt(end: number): void {
     this.#writtenEnd = Math.min(this.#writtenEnd, end);
     if (end < this.#memoryStart || end > this.end) {
@@ -173,7 +173,7 @@ function decode(view: DataView, at: number): LightEntry {
   };
 }
 
-/** It covers the entry's number too, and is never 0, so that a page of zeros is damage. */
+/** The checksum covers the entry's number too, and is never 0, so that a page of zeros is damage. */
 function checksumOf(view: DataView, at: number, number: number): number {
   let sum = number | 0;
   for (let field = 0; field < ENTRY_BYTES; field += 4) {

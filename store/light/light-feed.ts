@@ -33,7 +33,7 @@ const BORN_PORT_AT = RECORD.bornHost + 4;
 export interface LightFeedParts {
   readonly state: LightState;
   readonly pending: PendingChanges;
-  /** Whether messages may name light queues that are no lite topics. */
+  /** Whether messages may name light queues that are not lite topics. */
   readonly hasPlainQueues: () => boolean;
   readonly onApplied: (change: LightChange) => void;
   readonly onFailure: (error: DiskError) => void;
@@ -77,7 +77,7 @@ export class LightFeed {
 
   /**
    * The properties to store for a new message of `topic` that names light queues; valid until the next
-   * call. Undefined if it has the right offsets. Others are from an earlier copy, or from a client.
+   * call. Undefined if the offsets are right. Wrong offsets come from an earlier copy or from a client.
    */
   assign(topic: string, buffer: Buffer, start: number, end: number): Buffer | undefined {
     const properties = this.#properties.read(buffer, start, end);
@@ -119,7 +119,7 @@ export class LightFeed {
     const changes = messageChanges(properties, shared);
     this.#register(changes);
     if (changes.length > 0 || logOffset < this.#parts.state.journalStart) return;
-    // A version without lite topics may have stored it, after a rollback or during an upgrade.
+    // A version without lite topics may have stored the message, after a rollback or in an upgrade.
     const liteTopic = properties.get(PROPERTY.LITE_TOPIC);
     if (liteTopic === undefined || findLiteTopicProblem(liteTopic) !== undefined) return;
     const name = liteQueueOf(topic, liteTopic);
@@ -147,7 +147,7 @@ export class LightFeed {
     this.#register(journalChanges(body, { logOffset, size, storeTimestamp, tagsHash: 0 }));
   }
 
-  /** The only lite topic that a message can be in is the one that it names, under its own topic. */
+  /** A message can only be in the lite topic that it names, under its own topic. */
   #mayFeed(name: string, ownName: string | undefined): boolean {
     const isAllowed = isLiteQueue(name) ? name === ownName : this.#parts.hasPlainQueues();
     return isAllowed && findLightNameProblem(name) === undefined;

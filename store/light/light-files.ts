@@ -29,7 +29,7 @@ import { readTable } from './table-file.ts';
 
 export interface LightFilesParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'log'>;
-  /** Those of the store. */
+  /** The options of the store. */
   readonly options: {
     readonly folder: string;
     readonly checkpointIntervalMs: number;
@@ -38,9 +38,9 @@ export interface LightFilesParts {
     readonly readLimits: { readonly memoryBytes: number };
   };
   readonly deps: SegmentsDeps;
-  /** Of the log. */
+  /** The files of the log. */
   readonly segments: Segments;
-  /** The store's. It has no point if RocketMQ wrote it last. */
+  /** The store's checkpoint. It has no point if RocketMQ wrote it last. */
   readonly checkpoint: { readonly point: { readonly logOffset: number } | undefined };
   readonly background: BackgroundDisk;
   readonly cold: ColdFiles;
@@ -96,7 +96,7 @@ export class LightFiles {
     this.#load();
   }
 
-  /** A start needs the log from here on; or infinite. */
+  /** A start needs the log from this offset on; infinite if it needs none. */
   get neededFrom(): number {
     return this.#checkpoint.neededFrom;
   }
@@ -137,8 +137,8 @@ export class LightFiles {
   }
 
   /**
-   * Call it when the repair of all gaps has ended. If it has brought any record back, this reads the
-   * whole log again and blocks meanwhile. `feed` must have no pending changes.
+   * Call it when the repair of all gaps has ended. If the repair has brought any record back, this
+   * reads the whole log again and blocks meanwhile. `feed` must have no pending changes.
    */
   closeGaps(feed: LightFeed): void {
     const { runtime, segments } = this.#parts;
@@ -289,7 +289,7 @@ export class LightFiles {
     return isInLog || this.#isDamagedAt(last.logOffset);
   }
 
-  /** Then the table must stay: it knows the message, which another broker may still have. */
+  /** After damage the table must stay: it knows the message, which another broker may still have. */
   #isDamagedAt(logOffset: number): boolean {
     const { checkpoint, segments } = this.#parts;
     const validEnd = checkpoint.point?.logOffset ?? 0;
@@ -306,7 +306,7 @@ export class LightFiles {
   #finishRebuilding(): void {
     const { state } = this;
     for (const name of this.#foreignQueues) {
-      // Only the folder tells where a queue goes on whose messages have all expired.
+      // If all messages of a queue have expired, only its folder tells its next offset.
       const end = state.table.names.find(name) === NO_NUMBER ? this.#rocketmq.readEnd(name) : 0;
       if (end > 0) state.setEnd(name, end, 0);
     }

@@ -45,7 +45,7 @@ export class LightQueue {
     return oldest?.queueOffset ?? this.maxOffset;
   }
 
-  /** No message before this offset is left. With a tier, the first one may come later. */
+  /** No message before this offset is left. With a tier, the first message may come later. */
   get servedFrom(): number {
     return this.#isInTier ? 0 : this.minOffset;
   }
@@ -64,7 +64,7 @@ export class LightQueue {
     return 1000 * (this.#page.seconds[this.#slot] as number);
   }
 
-  /** Whether only the tier can have the message. Cheap for the newest ones. */
+  /** Whether only the tier can have the message. Cheap for the newest messages. */
   isOnlyInTier(offset: number): boolean {
     if (this.#parts.tierCutoffMs === undefined || offset < 0 || offset >= this.maxOffset) {
       return false;

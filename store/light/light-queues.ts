@@ -1,5 +1,5 @@
 /**
- * The light queues of a store, as the broker sees them. They exist to be many, so they share their
+ * The light queues of a store, as the broker sees them. There may be very many, so they share their
  * files and have no objects of their own (docs/adr/0035-light-queues-share-their-files.md).
  */
 import { DiskError, type FileRange, flatMap, hasAny, type Timer } from '../../runtime/mod.ts';
@@ -68,7 +68,7 @@ export class LightQueues {
     return this.#coldEnd > this.#parts.segments.start;
   }
 
-  /** From now on, a queue has messages until its last one is older than `cutoffMs` of its name. */
+  /** From now on, a queue has messages until its last message is older than `cutoffMs` of its name. */
   useTier(cutoffMs: (name: string) => number): void {
     this.#queueParts.tierCutoffMs = cutoffMs;
   }
@@ -173,7 +173,7 @@ export class LightQueues {
     }
   }
 
-  /** The log before this is older than the process, or too old for the system's cache. */
+  /** The log before this offset is older than the process, or too old for the system's cache. */
   get #coldEnd(): number {
     const { memoryBytes } = this.#parts.options.readLimits;
     return Math.max(this.#openedEnd, this.files.state.end - memoryBytes);

@@ -30,7 +30,7 @@ export class LightState {
   readonly entries: LightEntries;
   table: LightTable;
   end = 0;
-  /** Where the oldest record begins whose change is in no checkpoint; or infinite. */
+  /** The start of the oldest record whose change is in no checkpoint; infinite if there is none. */
   unsavedFrom = Number.POSITIVE_INFINITY;
   /** Entries before this one were written by an earlier process. */
   openedEnd = 0;
@@ -112,7 +112,7 @@ export class LightState {
     this.#live.firstEntry = Math.min(this.#live.firstEntry, entries.end);
   }
 
-  /** Starts again with `table`, which belongs to the entries that there are. */
+  /** Starts again with `table`, which must match the existing entries. */
   restart(table: LightTable, end: number): void {
     this.table = table;
     this.end = end;
@@ -184,13 +184,13 @@ export class LightState {
     return (this.lowest(queue, { queueOffset: 0, entry }) as LightEntry).queueOffset;
   }
 
-  /** Follows the longest of the `links` that stays within the limits. They lead below `end`. */
+  /** Follows the longest of the `links` that stays within the limits. All links lead below `end`. */
   #stepBack(links: readonly number[], end: number, limits: Limits): LightEntry | undefined {
     for (let level = LINK_STEPS.length - 1; level >= 0; level--) {
       const number = links[level] as number;
       const blockStart = end - 1 - ((end - 1) % (LINK_STEPS[level] as number));
       if (number < limits.entry || blockStart < limits.queueOffset) continue;
-      // It is further back if offsets are missing, because the log has lost their messages.
+      // The entry is further back if offsets are missing, because the log has lost their messages.
       const entry = this.entry(number);
       if (entry.queueOffset >= limits.queueOffset) return entry;
     }
@@ -199,8 +199,8 @@ export class LightState {
 
   /**
    * The offset in a record goes back if RocketMQ has deleted the queue, which its log does not show. It
-   * also does if the writer has lost a message, or did not know light queues; then the queue must stay.
-   * The journal tells the cases apart: only Gantry writes it, and Gantry logs each removal.
+   * also goes back if the writer has lost a message or did not know light queues; then the queue must
+   * stay. The journal tells the cases apart: only Gantry writes it, and Gantry logs each removal.
    */
   #addMessage({ isStated, name, offset, record }: LightChange): void {
     const { logOffset, size, storeTimestamp, tagsHash } = record;

@@ -19,7 +19,7 @@ export class QueuePage {
   heads: Float64Array = new Float64Array(PAGE_SLOTS);
   /** The store time of the newest message. */
   seconds: Uint32Array = new Uint32Array(PAGE_SLOTS);
-  /** See `light-entries.ts`. Empty until a queue of the page is long enough to have one. */
+  /** See `light-entries.ts`. Empty until a queue of the page is long enough to have an anchor. */
   anchors: Float64Array = new Float64Array(0);
   readonly offsets: OffsetRows = new OffsetRows();
 
@@ -87,7 +87,7 @@ export class LightTable {
     return queue;
   }
 
-  /** Makes the queue as it is before its first message. */
+  /** Resets the queue to its state before the first message. */
   reset(queue: number): void {
     const page = this.change(queue);
     const slot = queue & SLOT_MASK;
@@ -107,7 +107,7 @@ export class LightTable {
     }
   }
 
-  /** `onPage` gets each page once, as it is now: from `copySome`, or before a change. */
+  /** `onPage` gets each page once in its present state: from `copySome`, or just before it changes. */
   beginCopy(onPage: OnPage): void {
     this.#copy = { missing: new Set(this.#pages.keys()), onPage };
   }

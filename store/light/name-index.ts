@@ -63,14 +63,14 @@ export class NamePage {
 }
 
 export class NameIndex {
-  /** Nobody can choose names with equal hashes without knowing it. */
+  /** Without knowing the seed, nobody can choose names with equal hashes. */
   readonly seed: number;
   readonly pages: NamePage[];
   size = 0;
   readonly #free: number[] = [];
-  /** Open addressing: a name's number plus one, or 0. At most half are used. */
+  /** Open addressing: a name's number plus one, or 0. At most half of the places are used. */
   #places = new Int32Array(0);
-  /** Of the name in `wanted`. */
+  /** The length of the name in `wanted`. */
   #length = 0;
   #hash = 0;
 

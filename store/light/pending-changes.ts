@@ -8,7 +8,7 @@ import type { LightChange } from './light-changes.ts';
 
 interface Pending {
   readonly change: LightChange;
-  /** Later changes have higher ones. */
+  /** A later change has a higher order. */
   readonly order: number;
 }
 
@@ -21,7 +21,7 @@ export class PendingChanges {
   #order = 0;
   /** Changes from this order on are not in the maps yet. Many are taken before anybody asks. */
   #indexedEnd = 0;
-  /** The order of the last change that is no message. */
+  /** The order of the last change that is not a message. */
   #lastJournalOrder = NEVER;
   /** The newest change of each kind, by `keyOf`. */
   readonly #ends = new Map<string, Pending>();
@@ -87,7 +87,7 @@ export class PendingChanges {
     return end.change.offset + (end.change.kind === 'message' ? 1 : 0);
   }
 
-  /** The group's offset after the pending changes, if it is `confirmed` before them. */
+  /** The group's offset after the pending changes. `confirmed` is its offset before them. */
   offsetAfter(name: string, group: string, confirmed: number | undefined): number | undefined {
     if (this.#hasOnlyMessages) return confirmed;
     const removal = Math.max(this.#lastRemoval(name), this.#groups.get(group)?.order ?? NEVER);
@@ -110,7 +110,7 @@ export class PendingChanges {
     this.#indexedEnd = this.#order;
   }
 
-  /** Every question begins with this, which also brings the maps up to date. */
+  /** Every query calls this method first, so it also brings the maps up to date. */
   #lastRemoval(name: string): number {
     if (this.#indexedEnd < this.#order) this.#index();
     let last = this.#removals.size === 0 ? NEVER : (this.#removals.get(name)?.order ?? NEVER);

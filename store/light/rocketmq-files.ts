@@ -131,8 +131,8 @@ export class RocketmqFiles {
 }
 
 /**
- * Before `minOffset` there are fillers. RocketMQ allows none after it, so the place of a message that
- * the log has lost gets the message after it, or the last one.
+ * Before `minOffset` there are fillers. RocketMQ allows no filler after `minOffset`, so the entry of a
+ * lost message points to the next message, or to the last message.
  */
 function encodeEntries(queue: LightQueue, minOffset: number, first: number, count: number): Buffer {
   const bytes = Buffer.alloc(count * ENTRY_BYTES);

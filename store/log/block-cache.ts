@@ -56,15 +56,15 @@ export class BlockCache {
   readonly #gone = new Float64Array(REMEMBERED).fill(-1);
   #blocksMax = BLOCKS_MIN;
 
-  /** `onSequence` gets the offset of each block that is loaded because the one before it was. */
+  /** `onSequence` gets the offset of each block that is loaded because the previous block was loaded. */
   constructor(segments: Segments, onSequence?: (offset: number) => void) {
     this.#onSequence = onSequence;
     this.#segments = segments;
   }
 
   /**
-   * The block with the byte at `offset`, loaded now if that pays off; otherwise undefined. The
-   * block ends at or before `end`.
+   * The block with the byte at `offset`, loaded now if that saves time; otherwise undefined. The block
+   * ends at or before `end`.
    */
   at(offset: number, end: number): LogBlock | undefined {
     const number = Math.floor(offset / BLOCK_BYTES);
@@ -106,7 +106,7 @@ export class BlockCache {
     return undefined;
   }
 
-  /** Counts a read of a block that is not loaded; returns whether loading it pays off. */
+  /** Counts a read of a block that is not loaded. Returns whether the block is worth loading. */
   #shouldLoad(number: number): boolean {
     const before = this.#known(number - 1);
     if (before !== undefined && before.reads >= READS_TO_LOAD) {

@@ -22,8 +22,8 @@ export class ColdLog {
   }
 
   /**
-   * Call it before these bytes are read: it ends an attempt of `ColdFiles` unless they are loaded.
-   * If it returns true, read no others. So do not ask the cache of blocks.
+   * Call it before these bytes are read: it ends an attempt of `ColdFiles` unless they are loaded. If
+   * it returns true, read only these bytes, and so do not use the cache of blocks.
    */
   require(offset: number, bytes: number): boolean {
     const log = this.#log;

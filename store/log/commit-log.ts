@@ -109,7 +109,7 @@ export class CommitLog {
     return this.#tail.start;
   }
 
-  /** False also inside of a blank record, which can be almost as large as a file. */
+  /** Also false inside a blank record, which can be almost as large as a file. */
   isInTail(offset: number): boolean {
     return this.#tail.find(offset) !== undefined;
   }

@@ -48,7 +48,7 @@ export function readEntryTerm(view: DataView, at: number): number {
   return readViewLong(view, at + ENTRY.term);
 }
 
-/** Writes the header for the record that follows it, and already has its size and its log offset. */
+/** Writes the header for the following record, which must already have its size and its log offset. */
 export function writeEntryHeader(view: DataView, at: number, position: EntryPosition): void {
   const record = at + ENTRY_HEADER_BYTES;
   const recordBytes = view.getInt32(record + RECORD.size);

@@ -18,11 +18,11 @@ import { type Runtime, readText } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import { writeText } from '../files/store-files.ts';
 
-/** A smaller step of the clock is believed. */
+/** A smaller step of the clock is not treated as a jump. */
 export const JUMP_MS = 60_000;
-/** With more gaps, the shortest of the older half counts as age. */
+/** With more gaps, the shortest gap in the older half counts as age. */
 const GAPS_MAX = 32;
-/** The file never grows, so that a full disk takes it. */
+/** The file never grows, so that it can be written on a full disk. */
 const FILE_BYTES = 2048;
 
 interface Gap {
@@ -69,7 +69,7 @@ export class ExpiryClock {
     this.#readMs = runtime.clock.monotonicMs();
   }
 
-  /** What has a time before the result is older than `ageMs`. */
+  /** Anything with a time before the result is older than `ageMs`. */
   cutoffMs(ageMs: number): number {
     this.#advance();
     let cutoffMs = this.#nowMs - ageMs;
@@ -80,7 +80,7 @@ export class ExpiryClock {
     return Math.floor(cutoffMs);
   }
 
-  /** The time for new records. Even a short jump is noticed, if a record gets its time. */
+  /** The time for new records. Even a short jump is noticed if a record is stored during it. */
   wallMs(): number {
     const wallMs = this.#runtime.clock.wallMs();
     if (Math.abs(wallMs - this.#nowMs) > JUMP_MS) this.#advance();
@@ -97,7 +97,7 @@ export class ExpiryClock {
     return { nowMs: Math.floor(this.#nowMs), gaps: this.#gaps };
   }
 
-  /** Goes on from what a master has read. */
+  /** Continues from the time that a master has read. */
   adopt({ gaps, nowMs }: ExpiryTime): void {
     const isJump = gaps.at(-1)?.toMs !== this.#gaps.at(-1)?.toMs;
     this.#countOn(nowMs);
@@ -144,7 +144,7 @@ export class ExpiryClock {
     this.#latestMs = Math.max(knownMs, recordMs);
   }
 
-  /** Returns whether it is a jump. */
+  /** Returns whether the step is a jump. */
   #step(expectedMs: number, nowMs: number): boolean {
     this.#nowMs = nowMs;
     if (expectedMs === 0 || Math.abs(nowMs - expectedMs) <= JUMP_MS) return false;

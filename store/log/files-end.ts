@@ -29,7 +29,7 @@ export class FilesEnd {
     this.lacksFiles = this.#end > segments.end;
   }
 
-  /** What `note` writes to. */
+  /** The range of the file that `note` writes to. */
   get range(): FileRange {
     return { path: this.#path, position: 0, bytes: 1 };
   }

@@ -12,11 +12,11 @@ export const MARK_BYTES = 8;
 /** The search ends after this many zeros, the size of the largest write. */
 const GAP_BYTES = 8 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
-/** Replaces what nobody can read. No record ends with it, and zeros would look as if never written. */
+/** Replaces unreadable bytes. No record ends with this byte, and zeros would look unwritten. */
 export const LOST_BYTE = 0xff;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
 
-/** The end of the leftovers after `logEnd`, at most the size of a file later; `logEnd` if none. */
+/** The end of the leftovers after `logEnd`, at most one file size later; `logEnd` if there are none. */
 export function findLeftoversEnd(segments: Segments, logEnd: number): number {
   const limit = Math.min(segments.end, logEnd + segments.fileBytes);
   let end = logEnd;

@@ -15,7 +15,7 @@ import type { Segments } from '../files/segments.ts';
 
 export const PREFETCH_PART_BYTES = 2 * 1024 * 1024;
 const PARTS_AHEAD = 3;
-/** Parts before the leader's, for readers that are a little behind. */
+/** The parts that are kept before the leader's part, for readers that are a little behind. */
 export const PARTS_BEHIND = 2;
 const PARTS = PARTS_BEHIND + 1 + PARTS_AHEAD;
 /** The page cache is assumed to keep this much of what was loaded last. */
@@ -35,7 +35,7 @@ export interface MemoryLimit {
 export interface PrefetcherParts {
   readonly segments: Segments;
   readonly disk: Pick<Disk, 'allocate'>;
-  /** The end of what may be loaded. */
+  /** The end of the log range that may be loaded. */
   readonly limit: () => number;
   readonly readLimits: MemoryLimit;
 }
@@ -46,7 +46,7 @@ class Part {
   start = 0;
   /** Equal to `start` unless the part is loaded. */
   end = 0;
-  /** Whether it was read with direct I/O. */
+  /** Whether the part was read with direct I/O. */
   isDirect = false;
 
   constructor(buffer: Buffer) {

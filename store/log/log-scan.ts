@@ -55,26 +55,26 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
-  /** After `validEnd`: where the log goes on after invalid bytes. Without it an `error` is thrown. */
+  /** After `validEnd`: finds where the log goes on after invalid bytes. If absent, `error` is thrown. */
   readonly findDamageEnd?: (offset: number, error?: DiskError) => number | undefined;
-  /** With an `error`, the bytes could not be read. That is thrown unless the log has copies. */
+  /** With an `error`, the bytes could not be read. The error is thrown unless the log has copies. */
   readonly onDamage?: (from: number, end: number, error?: DiskError) => void;
   /** Whether a record that `isChanged` counts as invalid. By default it is visited. */
   readonly rejectsChanged?: (offset: number) => boolean;
   /** The end of the log may have been cut by a power failure or a full disk. */
   readonly mayBeTorn?: boolean;
-  /** Of the entry before the start, in a DLedger log. */
+  /** In a DLedger log, the term of the entry before the start. */
   readonly termBefore?: number;
 }
 
 const seal = new RecordSeal();
 
-/** A record in a shared buffer, which the next record overwrites. `read` is what checks records. */
+/** A record in a shared buffer, which the next record overwrites. `read` checks the record. */
 export class ScannedRecord {
   buffer: Buffer = Buffer.alloc(0);
   logOffset = 0;
   size = 0;
-  /** Of its entry in a DLedger log; both are 0 without one. */
+  /** The header of the record's entry in a DLedger log. Both fields are 0 without an entry. */
   headerBytes = 0;
   term = 0;
   queueId = 0;
@@ -92,7 +92,7 @@ export class ScannedRecord {
   /** Whether `read` verifies checksums. */
   verifies = true;
 
-  /** Where its header begins, or else the record. */
+  /** The start of the header, or of the record if it has no header. */
   get start(): number {
     return this.logOffset - this.headerBytes;
   }
@@ -101,12 +101,12 @@ export class ScannedRecord {
     return this.logOffset + this.size;
   }
 
-  /** Before the seal, which is different in each record: no cache of a `PropertyScan` would match. */
+  /** Excludes the seal, which differs in each record, so no cache of a `PropertyScan` would match. */
   get ownPropertiesEnd(): number {
     return this.isSealed ? this.propertiesEnd - SEAL_BYTES : this.propertiesEnd;
   }
 
-  /** RocketMQ leaves the entries that it cuts in the file. Only their older term shows that. */
+  /** RocketMQ leaves cut entries in the file. Only their older term shows that they were cut. */
   isAfterEnd(termBefore: number, mayBeTorn: boolean): boolean {
     return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.#isTorn);
   }
@@ -302,7 +302,7 @@ export class LogScan {
     return findFirstPlace(this.#segments, from, limit, isRecord);
   }
 
-  /** The record or entry at `offset`, if any. Reads no more. Valid until the next call. */
+  /** The record or entry at `offset`, if any, without reading ahead. Valid until the next call. */
   find(offset: number): ScannedRecord | undefined {
     this.#filled = 0;
     return this.#recordAt(offset, RECORD_BYTES_MIN) > 0 ? this.#record : undefined;

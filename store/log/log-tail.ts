@@ -102,7 +102,7 @@ export class LogTail {
     return this.#chunks.filter((chunk) => chunk.end > offset);
   }
 
-  /** Overwrites what it has of the log from `offset` on. */
+  /** Overwrites the log from `offset` on, as far as the tail has those bytes. */
   replace(bytes: Buffer, offset: number): void {
     for (const { buffer, start, end } of this.chunksFrom(offset)) {
       const part = bytes.subarray(Math.max(0, start - offset), end - offset);
@@ -140,7 +140,7 @@ export class LogTail {
     return chunk;
   }
 
-  /** Drops the oldest written chunks until `bytes` more fit. Returns one that can hold them. */
+  /** Drops the oldest written chunks until `bytes` more fit. Returns a dropped chunk that can hold them. */
   #dropOldest(bytes: number): Chunk | undefined {
     let reusable: Chunk | undefined;
     while (this.#bytes + bytes > this.#bytesMax) {

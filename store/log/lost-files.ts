@@ -1,7 +1,7 @@
 /**
- * `gantry-lost/`: ends of the log that this site has given up for the log of the other site (ADR 67).
- * Nothing here expires. Each is a folder `EPOCH-FROM-END` with sparse files like those of the log. It
- * gets that name when all its bytes are durable, and loses it before the first one is removed.
+ * `gantry-lost/`: ends of the log that this site has dropped to follow the other site's log (ADR 67).
+ * Nothing here expires. Each tail is a folder `EPOCH-FROM-END` with sparse files like the log's. The
+ * folder gets that name when all its bytes are durable, and loses it before any byte is removed.
  */
 import { type Disk, makeDurableFolder, type OpenFile } from '../../runtime/mod.ts';
 import { OpenFiles } from '../files/open-files.ts';
@@ -13,7 +13,7 @@ const PAGE_BYTES = 256 * 1024;
 const NAME = /^(\d+)-(\d+)-(\d+)$/;
 const UNFINISHED = '.tmp';
 
-/** `epoch` is that of its last record. */
+/** `epoch` is the epoch of the tail's last record. */
 export interface TailRange extends LogRange {
   readonly epoch: number;
 }
@@ -25,7 +25,7 @@ export interface TailPage {
 }
 
 export class LostFiles {
-  /** Port to the owner: from where on the log has a tail that is not copied yet. No cleanup removes it. */
+  /** Port to the owner: the start of a tail in the log that is not copied yet. No cleanup removes it. */
   heldFrom = (): number => Number.POSITIVE_INFINITY;
   readonly #disk: Disk;
   readonly #root: string;
@@ -54,7 +54,10 @@ export class LostFiles {
     return end - from <= Math.max(freeBytes - (1 - ratio) * totalBytes, freeBytes / 100);
   }
 
-  /** Copies it from the log while it `isWanted`. Resolves with whether it did; rejects with `DiskError`. */
+  /**
+   * Copies the tail from the log while it `isWanted`. Resolves with true if done; rejects with
+   * `DiskError`.
+   */
   async save(tail: TailRange, isWanted: () => boolean): Promise<boolean> {
     const folder = this.#pathOf(tail) + UNFINISHED;
     makeDurableFolder(this.#disk, folder);
@@ -107,7 +110,7 @@ export class LostFiles {
     this.#disk.syncFolder(this.#folder);
   }
 
-  /** Not during a `save`. */
+  /** Do not call it during a `save`. */
   async removeUnfinished(): Promise<void> {
     for (const { name } of this.#disk.list(this.#folder)) {
       if (name.endsWith(UNFINISHED)) await this.#disk.remove(`${this.#folder}/${name}`);
@@ -121,7 +124,7 @@ export class LostFiles {
   #segmentsIn(folder: string, files: OpenFiles): Segments {
     const { fileBytes, remover } = this.#log;
     const deps = { root: this.#root, files, remover, unsyncedFolders: new Set<string>() };
-    // With this, a scan skips what it cannot read.
+    // With `hasCopies`, a scan skips what it cannot read.
     return Object.assign(new Segments(deps, folder, fileBytes), { hasCopies: true });
   }
 }

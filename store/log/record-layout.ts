@@ -23,7 +23,7 @@ export const TOPIC_BYTES_MAX_V1 = 127;
 /** Largest size of everything but the body: topic, properties, fixed fields. */
 export const BESIDES_BODY_BYTES_MAX = 65_536;
 
-/** Whether the first fields at `at` are those of a record with this log offset. */
+/** Whether the first fields at `at` belong to a record with this log offset. */
 export function isRecordAt(view: DataView, at: number, logOffset: number): boolean {
   const magic = view.getInt32(at + RECORD.magic);
   return (

@@ -60,7 +60,7 @@ export class RecordReader {
     return readLong(this.#head, storeTimestampAt(this.#head.readInt32BE(RECORD.sysFlag)));
   };
 
-  /** Whether the log can be cut at `offset`: a record, an entry or a blank begins, or it ends. */
+  /** Whether the log can be cut at `offset`: a record, entry or blank begins there, or the log ends. */
   isBoundary(offset: number): boolean {
     if (offset === this.#log.writtenEnd || this.isBlank(offset)) return true;
     return this.#readHead(this.skipHeader(offset));

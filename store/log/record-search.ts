@@ -4,7 +4,7 @@ import type { Segments } from '../files/segments.ts';
 import { isRecordAt } from './record-layout.ts';
 
 const BLOCK_BYTES = 64 * 1024;
-/** What both magic numbers begin with. */
+/** The first bytes of both magic numbers. */
 const MAGIC_START = Buffer.from([MAGIC_V1 >> 24, MAGIC_V1 >> 16, MAGIC_V1 >> 8]);
 
 type Accepts = (offset: number) => boolean;

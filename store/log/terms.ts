@@ -1,4 +1,4 @@
-/** Finds where each term begins in a DLedger log, reading only the files in which one does. */
+/** Finds where each term begins in a DLedger log. Reads only the files in which a term begins. */
 import type { Segments } from '../files/segments.ts';
 import { LogScan, type ScannedRecord } from './log-scan.ts';
 
@@ -8,7 +8,7 @@ export interface Term {
   readonly start: number;
 }
 
-/** Records without a header have the term 0, and so has all that is before them. */
+/** Records without a header have the term 0, and so do all records before them. */
 export function findTerms(segments: Segments, end: number): Term[] {
   const scan = new LogScan(segments);
   const starts = segments.starts.filter((start) => start < end);

@@ -1,7 +1,7 @@
 /**
- * Makes a topic's queues end where they ended on the master at some point of the log. A replica
- * needs this for what the log alone does not show: a deletion, and queues whose messages had all
- * expired before it began to copy. It can be repeated at any later time with the same result.
+ * Makes a topic's queues end where they ended on the master at some point of the log. A replica needs
+ * this for two things that the log does not show: a deletion, and queues whose messages had all expired
+ * before the replica began to copy. Alignment can be repeated at any later time with the same result.
  */
 import type { ConsumeQueue } from './consume-queue.ts';
 import type { Extents } from './extents.ts';
@@ -27,7 +27,7 @@ export interface QueueEnds {
   readonly name: string;
   /** By queue id. Other queues were empty. */
   readonly ends: ReadonlyMap<number, number>;
-  /** The log offset at which they were true. */
+  /** The log offset at which the queues had these ends. */
   readonly at: number;
 }
 
@@ -39,7 +39,7 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
   if (ends.size === 0 && queues.queuesOf(name).every(isUnused)) return false;
   for (const queue of findMisaligned(parts, wanted)) {
     const [end, { maxOffset, minOffset, nextOffset }] = [ends.get(queue.queueId) ?? 0, queue];
-    // The missing messages have expired only if all earlier ones have.
+    // The missing messages have expired only if all earlier messages have expired.
     const mayBeDamaged = minOffset < maxOffset || parts.repair.skipped.areOpen;
     if (end > 0 && mayBeDamaged && maxOffset === nextOffset) {
       queues.leaveHole(queue, end);
@@ -55,7 +55,7 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
 
 /** The queues that `alignQueues` would change. Throws `DiskError`. */
 export function findMisaligned(parts: AlignmentParts, wanted: QueueEnds): ConsumeQueue[] {
-  // A later message has set its queue right: it has its own queue offset.
+  // A later message has already corrected its queue, because it carries its queue offset.
   return findDifferent(parts, wanted).filter((queue) => !mayHaveLater(parts, queue, wanted.at));
 }
 
@@ -92,7 +92,7 @@ function isUndecided(
   if (nextOffset > maxOffset || minOffset === maxOffset) return false;
   // A later message would have a new entry. But a damaged queue of batches takes no new entries.
   if (at >= (recovered.skipped.at(-1)?.end ?? recovered.start) && !topic.hasBatches) return false;
-  // An earlier message may decide it.
+  // An earlier message may decide the question.
   const isLater = queue.logOffsetOf(maxOffset - 1) < 0 && queue.lastRecord > at;
   return !isLater && !repair.isIntact(queue, maxOffset - 1);
 }

@@ -17,7 +17,7 @@ const MEMORY_UNITS_MIN = 8;
 const MEMORY_UNITS_MAX = 128;
 const PAGE_UNITS = 89;
 
-/** The part of a file that was read last; one for all queues. */
+/** The part of a file that was read last. All queues share one such page. */
 export class UnitPage {
   readonly buffer: Buffer = Buffer.allocUnsafeSlow(PAGE_UNITS * UNIT_BYTES);
   readonly view: DataView = viewOf(this.buffer);
@@ -135,7 +135,7 @@ export class BatchFiles {
     this.#setEnd(end);
   }
 
-  /** The files go with their topic's folder, so nothing may read or write them any more. */
+  /** The files are removed with their topic's folder, so nothing may read or write them any more. */
   forget(): void {
     this.#setEnd(0);
   }
@@ -182,8 +182,8 @@ export class BatchFiles {
   }
 
   /**
-   * Whether there is a unit that belongs after the one before it. A power failure can zero the log
-   * offset of a unit together with the whole unit before it.
+   * Whether a unit is there that fits the previous unit. A power failure can zero the log offset of a
+   * unit together with the whole previous unit.
    */
   #isValid(number: number, first: number, logEnd: number): boolean {
     const unit = new UnitView();

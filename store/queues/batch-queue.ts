@@ -34,7 +34,7 @@ export class BatchQueue extends ConsumeQueue {
   /** The unit that was found last. Consumers go on from there. */
   #found = 0;
   #isBehind = false;
-  /** Whether it is known to have had messages, though its files may be gone. */
+  /** Whether the queue is known to have had messages, though its files may be gone. */
   #hadMessages = false;
 
   constructor(identity: QueueIdentity, files: BatchFiles) {
@@ -66,7 +66,7 @@ export class BatchQueue extends ConsumeQueue {
     return this.#isBehind;
   }
 
-  /** Called for each message. Those of a batch come one after another, with the same record. */
+  /** Called for each message. The messages of a batch come one after another, with the same record. */
   add(logOffset: number, size: number, tagsCode: number, storeTimestamp: number): void {
     const first = this.#max++;
     if (this.#isBehind) return;
@@ -99,7 +99,7 @@ export class BatchQueue extends ConsumeQueue {
     }
   }
 
-  /** Whether the next unit goes on at `end`. If not, one of the two is damaged. */
+  /** Whether the next unit goes on at `end`. If not, one of the two units is damaged. */
   #endsAt(number: number, end: number): boolean {
     const isNewest = number + 1 === this.#files.end;
     const unit = this.#unit;
@@ -183,7 +183,7 @@ export class BatchQueue extends ConsumeQueue {
       else high = middle;
     }
     const first = files.read(low, unit) ? unit.first : this.#max;
-    // The two are equal, unless one has changed.
+    // `first` and `expiredEnd` are equal, unless one of the units has changed.
     const expiredEnd = low < files.end && files.read(low - 1, unit) ? unit.end : first;
     this.#min = Math.max(this.#min, Math.min(first, expiredEnd, this.damagedFrom));
   }

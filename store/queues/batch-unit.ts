@@ -77,7 +77,7 @@ export class UnitView {
     view.setInt32(position + AT.compacted + 4, 0);
   }
 
-  /** One more message of the same record. */
+  /** Adds one more message of the same record. */
   grow(): void {
     this.view.setInt16(this.position + AT.messages, this.messages + 1);
   }

@@ -8,7 +8,7 @@ import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { QueueEntries } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';
 
-/** How far the last message of a queue is searched. */
+/** The most entries that are searched for the last message of a queue. */
 const LOST_ENTRIES_MAX = 1024;
 
 /** The rules of a topic that is compacted, or has a retention time of its own. */
@@ -24,13 +24,13 @@ export interface TopicCleanup {
   keptEnd?(queue: ConsumeQueue): number;
   /** The first messages from `offset` on, if they are in those files. */
   readKept?(queue: ConsumeQueue, offset: number, recordsMax?: number): Buffer[];
-  /** Only if it has the messages that have left the log. */
+  /** Set only if a tier has the messages that have left the log. */
   readonly tier?: TopicTier | undefined;
 }
 
 /**
- * Consecutive records that have not expired. The queue has no others before the offset `end`. Copy what
- * must outlast the call, because the tier frees its memory.
+ * Consecutive records that have not expired. The queue has no other records before the offset `end`.
+ * Copy the bytes that must outlast the call, because the tier frees its memory.
  */
 export interface TieredRecords {
   readonly records: Buffer;
@@ -43,13 +43,13 @@ export interface TopicTier {
   startOf(queue: ConsumeQueue): number;
   /** The records from `offset` on. Undefined: they are being loaded. `goesOn`: more will be read. */
   find(queue: ConsumeQueue, offset: number, goesOn: boolean): TieredRecords | undefined;
-  /** False if waiting would not help `find`. Otherwise it calls `done`, also after a failure. */
+  /** Returns false if waiting would not help `find`. Otherwise calls `done`, even after a failure. */
   loads(queue: ConsumeQueue, offset: number, done: () => void): boolean;
-  /** The first message that was stored at `timeMs` or later, if it has one. Rejects if it cannot tell. */
+  /** The first tiered message stored at `timeMs` or later, if any. Rejects if the tier cannot tell. */
   findByTime(queue: ConsumeQueue, timeMs: number): Promise<number | undefined>;
   /**
-   * The store time of the first message from `offset` on, if it has one. A promise: it is not known yet,
-   * and may be known when that resolves.
+   * The store time of the first tiered message from `offset` on, if any. A promise means that the time
+   * is not known yet, and may be known when the promise resolves.
    */
   timeOf(queue: ConsumeQueue, offset: number): number | undefined | Promise<void>;
   forget(queue: ConsumeQueue): void;
@@ -63,7 +63,7 @@ export interface QueueTopic {
   readonly hasBatches: boolean;
   /** In RocketMQ's delay topic the tags code of a message is the time of its delivery. */
   readonly isDelayTopic: boolean;
-  /** Whether it holds messages that wait for their delivery time. */
+  /** Whether the topic holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
   readonly cleanup?: TopicCleanup | undefined;
 }
@@ -88,11 +88,11 @@ export abstract class ConsumeQueue {
    * field.
    */
   waiters: unknown = undefined;
-  /** Whether it is in the list of queues to write. */
+  /** Whether the queue is in the list of queues to write. */
   isDirty = false;
-  /** The round of `Extents` for which it is noted as changed; -1 if there is none. */
+  /** The round of `Extents` for which the queue is noted as changed; -1 if there is none. */
   notedRound = -1;
-  /** Whether it got messages in the current round of `Dispatch`. */
+  /** Whether the queue got messages in the current round of `Dispatch`. */
   hasGrown = false;
   /** Entries from `damagedFrom` to `damagedEnd` are being repaired and cannot be read. */
   damagedFrom = Number.POSITIVE_INFINITY;
@@ -205,7 +205,7 @@ export abstract class ConsumeQueue {
 
   /**
    * Like `isGone`. But the files of a delay level have no checksums, so an entry there may only look
-   * expired. A repair decides that: it finds the record, or writes a filler.
+   * expired. A repair then decides: it finds the record, or writes a filler.
    */
   isSurelyGone(offset: number, logMin: number): boolean {
     return this.isGone(offset, this.topic.isDelayTopic && !this.isInMemory(offset) ? 0 : logMin);
@@ -219,7 +219,7 @@ export abstract class ConsumeQueue {
 
   /**
    * Whether the entry before this message is damaged, or points to a later record. No record can
-   * confirm an entry that points to the expired part of the log, so only this shows a change.
+   * confirm an entry that points to the expired part of the log, so only this order shows a change.
    */
   isOutOfOrder(offset: number): boolean {
     const [logOffset, before] = [this.logOffsetOf(offset), this.firstOfRecord(offset) - 1];
@@ -258,8 +258,8 @@ export function firstFrom(queue: ConsumeQueue, low: number, logOffset: number): 
 }
 
 /**
- * The first offset for which `isBefore` is false. It is undefined for a damaged entry: then a later
- * one decides. In doubt the result is too low, so that damage hides no message.
+ * The first offset for which `isBefore` is false. `isBefore` is undefined for a damaged entry; then a
+ * later entry decides. If in doubt, the result is too low, so that damage hides no message.
  */
 export function searchQueue(
   from: number,

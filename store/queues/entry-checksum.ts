@@ -13,7 +13,7 @@ import { TAGS_AT } from './queue-entries.ts';
 const MARK = 0x47;
 const HASH_AT = TAGS_AT + 4;
 
-/** Changes and returns `entries`. `first` is the number of the first one in its queue. */
+/** Changes and returns `entries`. `first` is the number of the first entry in its queue. */
 export function addChecksums(entries: Buffer, entryBytes: number, first: number): Buffer {
   const view = viewOf(entries);
   for (let at = 0, number = first; at < entries.length; at += entryBytes, number++) {
@@ -23,7 +23,7 @@ export function addChecksums(entries: Buffer, entryBytes: number, first: number)
   return entries;
 }
 
-/** The reverse, for entries that were read. Clears those that have changed. */
+/** The reverse of `addChecksums`, for entries that were read. Clears the entries that have changed. */
 export function takeChecksums(entries: Buffer, entryBytes: number, first: number): void {
   const view = viewOf(entries);
   for (let at = 0, number = first; at < entries.length; at += entryBytes, number++) {
@@ -34,7 +34,7 @@ export function takeChecksums(entries: Buffer, entryBytes: number, first: number
   }
 }
 
-/** Over whole words: the last two bytes of a unit with batches are unused. */
+/** Covers whole words only: the last two bytes of a unit with batches are unused. */
 function checksumOf(view: DataView, at: number, entryBytes: number, number: number): number {
   let sum = Math.imul(number, 0x85eb_ca6b);
   for (let word = at; word + 4 <= at + entryBytes; word += 4) {

@@ -49,7 +49,7 @@ export class Extents {
   #isTaken = false;
   /** Position of each queue in `#bytes`, by topic and queue id. */
   readonly #places = new Map<string, Map<number, number>>();
-  /** Positions of records that no queue has, by the length of the topic in them. */
+  /** The positions of unused records, by the length of their topic name. */
   readonly #free = new Map<number, number[]>();
   /** Counts the calls of `take`. */
   #round = 0;
@@ -155,7 +155,7 @@ export class Extents {
     this.#setHeader(log);
   }
 
-  /** Does a part of the work that `write` would do at once; returns true when none is left. */
+  /** Does a part of the work that `write` would do at once. Returns true when no work is left. */
   recordSome(queuesMax: number): boolean {
     for (let count = 0; count < queuesMax; count++) {
       const queue = this.#taken.pop();
@@ -176,7 +176,7 @@ export class Extents {
 
   /** Whether a log that begins at `start` has lost files that the retention did not remove. */
   lacksFirstFiles(start: number): boolean {
-    // An empty log begins where its master's does.
+    // An empty log begins where its master's log begins.
     return this.log !== undefined && this.log.end > this.log.start && start > this.log.start;
   }
 

@@ -43,8 +43,8 @@ export class PendingRing {
   }
 
   /**
-   * `addedCount`: all messages ever added, without those undone. `takenCount`: those of them
-   * that have left the ring.
+   * `addedCount`: all messages ever added, except undone ones. `takenCount`: how many of them have left
+   * the ring.
    */
   get addedCount(): number {
     return this.#tail;
@@ -54,7 +54,7 @@ export class PendingRing {
     return this.#head;
   }
 
-  /** How many more records it takes: of the metadata journal, or of another broker's log. */
+  /** The room for records of the metadata journal, or of another broker's log. */
   get room(): number {
     return this.#entriesMax - this.length;
   }
@@ -63,12 +63,12 @@ export class PendingRing {
     return this.room <= 0;
   }
 
-  /** How many more it takes of all other records. */
+  /** The room for all other records. */
   get roomForMessages(): number {
     return this.room - 2 * this.#reserve;
   }
 
-  /** Whether it has more than a broker leaves unconfirmed. Only the scan at a start gets so far. */
+  /** Whether the ring has more than a broker leaves unconfirmed. Only the scan at a start gets so far. */
   get hasConfirmed(): boolean {
     return this.room <= this.#reserve;
   }
@@ -83,7 +83,7 @@ export class PendingRing {
     this.#keyCounts[place] = 0;
   }
 
-  /** Adds `count` messages that share the record of the newest one. Only that one has keys. */
+  /** Adds `count` messages that share the record of the newest message. They have no keys. */
   repeat(count: number): void {
     for (let added = 0; added < count; added++) {
       const last = (this.#tail - 1) & this.#mask;

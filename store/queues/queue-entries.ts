@@ -17,7 +17,7 @@ export const FILLER_SIZE = 0x7fff_ffff;
 const NO_BYTES = new DataView(new ArrayBuffer(0));
 const NO_MESSAGES = new Int32Array(0);
 
-/** Valid until the next read of any queue, or until an entry is added to one. */
+/** Valid until the next read of any queue, or until an entry is added to any queue. */
 export class QueueEntries {
   view: DataView = NO_BYTES;
   /** Position of the first entry in `view`. */

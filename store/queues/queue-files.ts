@@ -71,10 +71,10 @@ export class QueueFiles {
     this.#segments.assume(this.#segments.startFor(first * ENTRY_BYTES), end * ENTRY_BYTES);
   }
 
-  /** What `restore` looks at. */
+  /** The ranges that `restore` looks at. */
   listRanges(): FileRange[] {
     const segments = this.#segments;
-    // Not at position 0, where it would stand for the first block.
+    // Not at position 0, where the range would stand for the first block.
     const files = segments.starts.map((start) => segments.rangeAt(start + 1, 1));
     return [folderRange(segments.folder), ...files];
   }
@@ -197,7 +197,7 @@ export class QueueFiles {
     this.#segments.removeFrom(0);
   }
 
-  /** Whether `offset` has the first entry from `logEnd` on, after a valid one. */
+  /** Whether the entry at `offset` is the first from `logEnd` on, and follows a valid entry. */
   #endsAt(offset: number, logEnd: number): boolean {
     const here = this.#memory.scratchRun;
     const isBeyond = (at: number): boolean => {
@@ -225,7 +225,7 @@ export class QueueFiles {
     return here.isFiller(0) || (!isFiller && here.isMessage(0) && here.logOffset(0) < target);
   }
 
-  /** Writes the fillers or removes the file: without them it would begin with a gap. */
+  /** Writes the fillers or removes the file: without fillers the file would begin with a gap. */
   #fill(fillers: number): void {
     const bytes = Buffer.alloc(fillers * ENTRY_BYTES);
     for (let index = 0; index < fillers; index++) {

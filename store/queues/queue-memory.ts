@@ -19,8 +19,9 @@ const SMALL_RINGS_A_BUFFER = 256;
 /** The limit for a busy queue. */
 const RING_BYTES_MAX = 1024 * ENTRY_BYTES;
 /**
- * Limits for the rings that hold entries while the disk is behind. Above the first, messages are
- * refused as busy. Above the second, which only copied messages reach, queues block to write.
+ * Limits for the rings that hold entries while the disk is behind. Above the first limit, messages are
+ * refused as busy. Above the second, which only copied messages reach, queues write with blocking
+ * calls.
  */
 const EXTRA_BYTES_BUSY = 32 * 1024 * 1024;
 const EXTRA_BYTES_MAX = 2 * EXTRA_BYTES_BUSY;
@@ -40,7 +41,7 @@ export interface Ring {
   /** Position of the first byte in `buffer`. */
   readonly start: number;
   readonly bytes: number;
-  /** Only in an extra ring: the queue's own, to which it returns when its entries are written. */
+  /** Only in an extra ring: the queue's own ring, which it uses again when its entries are written. */
   readonly own: Ring | undefined;
 }
 

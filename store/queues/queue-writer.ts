@@ -26,7 +26,7 @@ const CACHED_MS = 1000;
 const CACHED_QUEUES_MAX = 120;
 
 export interface WrittenQueue {
-  /** Whether it waits for a batch. Belongs to the writer. */
+  /** Whether the queue waits for a batch. Only the writer changes this field. */
   isRequested: boolean;
   /** Whether its unwritten entries all belong into the file that was written last. */
   readonly staysInFile: boolean;
@@ -40,7 +40,7 @@ export interface WrittenQueue {
 
 interface Batch {
   readonly queues: WrittenQueue[];
-  /** For each queue, the number of writes up to its last one. */
+  /** For each queue, the number of writes in the batch up to the queue's last write. */
   readonly ends: number[];
   readonly running: RunningWrites;
 }
@@ -59,7 +59,7 @@ export class QueueWriter {
   readonly #cached = new Map<WrittenQueue, number>();
   /** Undefined before `start` and after `stop`. */
   #onFailure: ((error: DiskError) => void) | undefined;
-  /** Counts all requests. Those up to `finishedCount` are written. */
+  /** Counts all requests. The requests up to `finishedCount` are written. */
   requestedCount = 0;
 
   constructor(parts: QueueWriterParts) {
@@ -86,7 +86,7 @@ export class QueueWriter {
     this.interrupt();
   }
 
-  /** Has all entries written that the queue has now. Throws `DiskError` if it writes at once. */
+  /** Requests a write of all entries that the queue has now. Throws `DiskError` if it writes at once. */
   request(queue: WrittenQueue): void {
     if (!this.#isOn || this.#isCached(queue)) queue.writeOut();
     else if (!queue.isRequested) {

@@ -1,7 +1,7 @@
 /**
  * Topics and their queues, on disk and as objects. A queue is opened when it is first looked up, so
- * that a store with thousands of queues opens quickly. If the extents know it, or its topic is new,
- * that needs no disk.
+ * that a store with thousands of queues opens quickly. Opening needs no disk if the extents know the
+ * queue, or if its topic is new.
  */
 
 import { isLightName } from '../../protocol/mod.ts';
@@ -54,16 +54,16 @@ export class Queues implements Unchecked {
   readonly #names: Set<string>;
   readonly #batchFolder: string;
   readonly #batchTopics: Set<string>;
-  /** What speaks against the batches of a topic. */
+  /** For each topic with batches, the evidence that it should have simple queues. */
   readonly #doubts = new Map<string, Doubt>();
-  /** Paths. Kept in memory, because each checkpoint needs their number. */
+  /** The paths of the topics' folders. Kept in memory, because each checkpoint needs their number. */
   readonly #topicFolders = new Set<string>();
-  /** Those that existed at the start. In the others, all queues are open. */
+  /** The folders that existed at the start. In newer folders, all queues are open. */
   readonly #oldFolders: Set<string>;
   readonly #unitPage = new UnitPage();
   /** Called with missing entries of a queue, which must be rebuilt from the log. */
   onDamage: DamageListener = () => undefined;
-  /** Set after a crash: queues that are opened keep only the entries that point below it. */
+  /** Set after a crash: queues that are opened keep only the entries that point below this offset. */
   trustedEnd: number | undefined = undefined;
   /** Whether the log was scanned, so that each queue must have the entries that `extents` names. */
   isRecovered = false;
@@ -127,9 +127,9 @@ export class Queues implements Unchecked {
   }
 
   /**
-   * A replica keeps the queues of a deleted topic if they already have messages of its successor.
-   * They become simple ones when it has seen both the deletion and settings without batches, in any
-   * order. Settings alone may be the defaults for a topic whose own were lost.
+   * A replica keeps the queues of a deleted topic if they already have messages of its successor. They
+   * become simple queues when the replica has seen both the deletion and settings without batches, in
+   * any order. Settings alone may be the defaults for a topic whose own settings were lost.
    */
   doubtBatches(name: string, doubt: Doubt): void {
     if (!this.hasBatches(name)) return;
@@ -195,7 +195,7 @@ export class Queues implements Unchecked {
     for (const name of this.#names) yield* this.#placesOf(name);
   }
 
-  /** Like `places`. Before the queues of a topic it yields what should be loaded for them. */
+  /** Like `places`. Before the queues of each topic, yields the ranges to load for them. */
   *placesWithRanges(): Generator<QueuePlace | FileRange[]> {
     for (const name of this.#names) {
       yield this.#rangesOf(name);

@@ -50,7 +50,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
   #written = 0;
   /** The end of the entries that are being written in the background; -1 if there are none. */
   #writing = -1;
-  /** Only until the files are checked. */
+  /** Set only until the files are checked. */
   #unchecked: Unchecked | undefined;
   #max = 0;
   #min = 0;
@@ -147,7 +147,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       this.#writeRing();
     } catch (error) {
       if (!(error instanceof DiskError) || this.#unchecked === undefined) throw error;
-      // The files that were taken for granted may be missing.
+      // The files that were assumed to exist may be missing.
       this.checkFiles();
       this.#writeRing();
     }
@@ -295,7 +295,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       else high = middle;
     }
     this.#min = Math.min(low, this.#max);
-    // The scan of the log never gets to the entry of an expired message, and no reader may come.
+    // The scan of the log never reaches the entry of an expired message, and perhaps no reader does.
     const mayBeTooLow = logMin > 0 && low < this.#max && this.damagedFrom >= this.damagedEnd;
     if (mayBeTooLow && this.logOffsetOf(low) < logMin) this.#onDamage(this, low, low + 1);
   }
@@ -337,7 +337,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     if (this.#writing >= 0) this.#memory.writer.interrupt();
   }
 
-  /** Enlarges the ring of a busy queue while memory lasts; otherwise has its entries written. */
+  /** Enlarges the ring of a busy queue while memory lasts; otherwise requests a write of its entries. */
   #makeRoom(storeMs: number): void {
     const memory = this.#memory;
     if (this.#ring === NO_RING) {

@@ -21,7 +21,7 @@ export class StoredTopic implements QueueTopic {
    */
   readonly keyHashSeed: number;
   readonly isDelayTopic: boolean;
-  /** Whether it holds messages that wait for their delivery time. */
+  /** Whether the topic holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
   readonly hasBatches: boolean;
   /** Whether its messages go to the light queues that they name. */
@@ -34,7 +34,7 @@ export class StoredTopic implements QueueTopic {
   isRemoved = false;
   /** Set by the broker while the topic's queues wait for a change: no message may be added. */
   isClosed = false;
-  /** Whether its records are stored also when the disk is too full for messages. */
+  /** Whether the topic's records are stored even when the disk is too full for messages. */
   usesReserve: boolean;
   cleanup: TopicCleanup | undefined = undefined;
 

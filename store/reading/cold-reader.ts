@@ -68,8 +68,9 @@ export class ColdReader {
   }
 
   /**
-   * For a reader that begins anew after `done`, perhaps at another offset. If it returns false, it has
-   * filled `result`, and `copy` needs no disk. Until `done`, it may overwrite `result` between turns.
+   * For a reader that begins anew after `done`, perhaps at another offset. If this returns false,
+   * `result` is filled, and `copy` needs no disk. Until `done`, `result` may be overwritten between
+   * turns.
    */
   loadsOrReads(asked: QueueQuery, result: QueueRead, done: () => void): boolean {
     const query = Object.assign(new QueueQuery(), asked);
@@ -86,7 +87,7 @@ export class ColdReader {
     return result.status === 'OFFSET_FOUND_NULL' && this.#loadsTier(queue, offset, done);
   }
 
-  /** See `ColdFiles`. The next two methods are for its reads. */
+  /** See `ColdFiles`. The next two methods are for the reads of the returned reader. */
   openReader(done: () => void): LoadingReader {
     return this.#parts.cold.openReader(done);
   }
@@ -98,7 +99,7 @@ export class ColdReader {
     return listed;
   }
 
-  /** The same for records by their log offsets. Of a large one, it loads only the beginning. */
+  /** Like `requireMessages`, by log offsets. Loads only the beginning of a large record. */
   requireRecords(logOffsets: Iterable<number>): void {
     const { cold, coldLog } = this.#parts;
     cold.readEach(logOffsets, (offset) => coldLog.require(offset, USUAL_RECORD_BYTES));
@@ -191,7 +192,7 @@ export class ColdReader {
       : this.#loadsStart(queue, offset, done);
   }
 
-  /** Such a queue may have to search its start, or have its messages in files of its own. */
+  /** A queue with a `cleanup` may have to search its start, or have its messages in its own files. */
   #loadsStart(queue: ConsumeQueue, offset: number, done: () => void): boolean {
     const { cold, log } = this.#parts;
     const read = (): void => {
@@ -260,7 +261,7 @@ export class ColdReader {
     }
   }
 
-  /** Lists the cold messages from `offset` on in `#examined`; returns the offset after the last. */
+  /** Lists the cold messages from `offset` on in `#examined`. Returns the offset after the last one. */
   #listCold(queue: ConsumeQueue, offset: number, end: number): number {
     const run = this.#run;
     const coldEnd = Math.min(this.#parts.log.tailStart, this.#parts.coldLog.end);

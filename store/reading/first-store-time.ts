@@ -1,4 +1,4 @@
-/** The store time of the first record. No message in the log is older, and no tiered one is newer. */
+/** The store time of the first record. No message in the log is older, and no tiered message is newer. */
 import type { Clock } from '../../runtime/mod.ts';
 import { type ColdFiles, LOADING, type LoadingReader } from '../files/cold-files.ts';
 import type { ColdLog } from '../log/cold-log.ts';
@@ -27,7 +27,7 @@ export class FirstStoreTime {
     this.#ifLoaded = parts.cold.openReader(() => undefined);
   }
 
-  /** Never blocks. While the record is loaded, it is the time of an earlier one, or undefined. */
+  /** Never blocks. While the record is loading, returns the time of an earlier record, or undefined. */
   find(): number | undefined {
     const { cold, log, runtime } = this.#parts;
     const { atMs, logOffset, timeMs } = this.#found;

@@ -33,8 +33,8 @@ export class KeySearch {
   }
 
   /**
-   * Like `find`, for the newest messages since `beginMs`, also those that consumers cannot see yet.
-   * `hash` is that of `hashOf`. Cheap if there are none, which is the case for every new message.
+   * Like `find`, for the newest messages since `beginMs`, even if consumers cannot see them yet. `hash`
+   * comes from `hashOf`. Cheap if nothing matches, which is the case for every new message.
    */
   findNewest(hash: number, beginMs: number, hitsMax: number): readonly LogOffset[] {
     const waiting = this.#dispatch.waitingWith(hash);

@@ -55,7 +55,7 @@ export class PropertyReader {
     return this.#read(buffer, at + bodyEnd, at + size, view.getInt32(at + RECORD.magic));
   }
 
-  /** Applies a filter to a message that is not in the log: `find` gives it these properties. */
+  /** Applies a filter to a message that is not in the log: `find` gives the filter these properties. */
   showing(
     properties: PropertyLookup,
     accepts: (logOffset: number, size: number, offset: number) => boolean,

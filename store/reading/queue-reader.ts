@@ -57,9 +57,9 @@ export class QueueQuery {
 }
 
 interface MessageFilter {
-  /** `offset` is that of the message in its queue; for a batch, one of the offsets in it. */
+  /** `offset` is the message's offset in its queue; for a batch, one of the batch's offsets. */
   (logOffset: number, size: number, offset: number): boolean;
-  /** Asked between two messages. True, once, when the filter has done enough work for one read. */
+  /** Called between two messages. Returns true once when the filter has done enough work for one read. */
   readonly endsRead?: () => boolean;
 }
 
@@ -83,7 +83,7 @@ export class QueueRead {
   readonly lengths: number[] = [];
   /** The consumer is so far behind that it should rather read from a replica. */
   isFarBehind = false;
-  /** Only its spans were loaded from the disk, so a copy must read no whole blocks. */
+  /** Only the spans were loaded from the disk, so a copy must not read whole blocks. */
   isCold = false;
   /**
    * The messages themselves, if they are not from the log. The read has no spans then. They may be
@@ -91,7 +91,7 @@ export class QueueRead {
    */
   records: readonly Buffer[] | undefined = undefined;
 
-  /** The cheapest way to send it: lend each span, copy them to the output, or lend a copy of all. */
+  /** The cheapest way to send the spans: lend each, copy them to the output, or lend a copy of all. */
   get transfer(): 'lend' | 'copy' | 'lendCopy' {
     if (this.records === undefined && this.bytes >= LENT_BYTES_MIN * this.spans) return 'lend';
     return this.bytes <= COPIED_BYTES_MAX ? 'copy' : 'lendCopy';

@@ -6,7 +6,7 @@ import type { FirstStoreTime } from './first-store-time.ts';
 import { findTier } from './tiered-read.ts';
 import { type Boundary, offsetByTime, timeAt } from './time-search.ts';
 
-/** Less than tools wait for an answer. */
+/** Shorter than the time that tools wait for an answer. */
 const TIER_WAIT_MS = 1500;
 
 export interface StoreTimesParts {
@@ -20,7 +20,7 @@ export interface StoreTimesParts {
 
 export class StoreTimes {
   readonly #parts: StoreTimesParts;
-  /** While `whenFound` runs a read: the searches of the tier that it has met. */
+  /** While `whenFound` runs a read: the searches of the tier that the read has needed. */
   #searches: Promise<void>[] | undefined;
   #isStopped = false;
 

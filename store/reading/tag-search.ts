@@ -16,7 +16,7 @@ import type { PropertyReader } from './property-reader.ts';
 import { offsetByTime, type StoreTimeOf } from './time-search.ts';
 
 const STEP_ENTRIES = 3200;
-/** Less than clients wait for an answer. */
+/** Shorter than the time that clients wait for an answer. */
 const SEARCH_MS = 2500;
 
 export interface TagSearchParts {
@@ -31,7 +31,7 @@ export interface TagSearchParts {
 export interface TagHits {
   /** Log offsets, ascending. */
   readonly offsets: readonly number[];
-  /** The time ran out: there may be older ones. */
+  /** The time ran out, so there may be older matching messages. */
   readonly isCut: boolean;
 }
 
@@ -107,7 +107,7 @@ export class TagSearch {
     return { first, end: Math.min(end, firstFrom(queue, first, before)) };
   }
 
-  /** The walk after its next entries. Changes nothing, because `ColdFiles` may call it again. */
+  /** Returns the walk after its next entries. Changes nothing, because `ColdFiles` may call it again. */
   #readPart(walk: Walk, hash: number): Walk {
     const { queue } = walk;
     const run = this.#run;
@@ -131,7 +131,7 @@ export class TagSearch {
   }
 }
 
-/** Without what the queue has lost meanwhile. */
+/** The walk's range, without the entries that the queue has lost meanwhile. */
 function remainingRange({ queue, range }: Walk): { first: number; end: number } {
   const { end = 0, first = 0 } = range ?? {};
   return { first: queue.isRemoved ? end : Math.max(first, queue.minOffset), end };

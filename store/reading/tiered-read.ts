@@ -34,7 +34,7 @@ interface EntryRepair {
 }
 
 /**
- * The tier, if it alone can have the message. The log begins at `logMin`.
+ * Returns the tier if only the tier can have the message. The log begins at `logMin`.
  *
  * A damaged entry keeps the start of a queue too low, and readers would skip the messages after it as
  * expired. With `repair`, those entries are repaired, and readers wait meanwhile.

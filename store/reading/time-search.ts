@@ -54,8 +54,8 @@ export function firstStoredAt(
 }
 
 /**
- * Store time of the message at `offset`; 0 if it is gone. For a hole in a compacted queue, that of the
- * next message.
+ * Store time of the message at `offset`; 0 if it is gone. For a hole in a compacted queue, the time of
+ * the next message.
  */
 export function timeAt(queue: ConsumeQueue, offset: number, storeTimeOf: StoreTimeOf): number {
   const kept = findKept(queue, offset);

@@ -18,8 +18,8 @@ import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
 /** The start of a queue is searched again at most this often. */
 const VALID_MS = 1000;
 /**
- * A caller that cannot wait for the disk gets the former start while the new one is loaded, if it is
- * not older than this. Readers wait for the new one before they begin.
+ * While the new start is loading, a caller that cannot wait for the disk gets the former start, if that
+ * is at most this old. Readers wait for the new start before they begin.
  */
 const FORMER_MS = 60_000;
 
@@ -102,7 +102,7 @@ interface Start {
 
 class TopicRetention implements TopicCleanup {
   readonly #parts: TopicRetentionParts;
-  /** Infinite if the topic has no time of its own. */
+  /** Infinite if the topic has no retention time of its own. */
   readonly keptMs: number;
   readonly tier: TopicTier | undefined;
   readonly #starts = new Map<ConsumeQueue, Start>();
@@ -161,7 +161,7 @@ class TopicRetention implements TopicCleanup {
   #search(queue: ConsumeQueue): void {
     const { clock, expiry, storeTimeOf } = this.#parts;
     const [former, oldestMs] = [this.#starts.get(queue), expiry.cutoffMs(this.keptMs)];
-    // What another time has hidden comes back.
+    // Messages that a shorter retention time has hidden come back.
     const isLikely = former !== undefined && oldestMs >= former.oldestMs - JUMP_MS;
     const offset = firstStoredAt(queue, oldestMs, storeTimeOf, isLikely ? former.offset : -1);
     this.#starts.set(queue, { offset, foundMs: clock.monotonicMs(), oldestMs });

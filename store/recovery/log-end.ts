@@ -1,5 +1,5 @@
 /**
- * Invalid bytes after the checkpoint are either a write that was not finished, or damage. The first
+ * Invalid bytes after the checkpoint are either an unfinished write or damage. An unfinished write
  * leaves sectors of zeros, because the log grows only over zeros (`log/leftovers.ts`).
  */
 import { endsWithSeal, SEAL_BYTES, sealStartOf } from '../../protocol/mod.ts';
@@ -32,7 +32,7 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
   const record = scan.find(offset);
   const size = record === undefined ? findSealEnd(bytes, offset) : record.end - offset;
   if (size === undefined || record?.isChanged === false) return undefined;
-  // Zeros in a body are no sign if its checksum fits. Those before a size or a magic number never are.
+  // Zeros mean nothing in a body whose checksum fits, or at the start of a size or a magic number.
   const from =
     record === undefined
       ? countLeadingZeros(bytes, size)
@@ -42,7 +42,7 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
 
 /**
  * Whether the write of the invalid record at `offset` has reached its seal or a later record. A write
- * that ends with its process leaves only a beginning, and a failed one is marked with zeros.
+ * that ends with its process leaves only a beginning, and a failed write is marked with zeros.
  */
 export function hasWrittenRecord(segments: Segments, offset: number): boolean {
   if (isZeros(segments.salvage(offset, BLANK_BYTES))) return false;

@@ -1,7 +1,7 @@
 /**
  * After a crash, files of queues may have entries of messages that the log does not have. They are
- * removed when a queue is opened. This opens the queues that nobody has asked for, a few at a time,
- * because such entries could later be taken for valid ones.
+ * removed when a queue is opened. The sweep opens the queues that nobody has asked for, a few at a
+ * time, because such entries could later be mistaken for valid entries.
  */
 import { type Clock, DiskError, type FileRange, type Log, type Timer } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';
@@ -59,7 +59,7 @@ export class QueueSweep {
     if (!this.#isDone) this.#arm();
   }
 
-  /** Opens a queue, or returns what should be loaded for the next ones. */
+  /** Opens a queue, or returns the ranges to load for the next queues. */
   #openNext(): FileRange[] | undefined {
     try {
       const { done, value } = this.#places.next();

@@ -63,9 +63,9 @@ export interface Recovered {
   readonly isRebuilt: boolean;
   /** Whether a record follows the end, which must not come back at the next start. */
   readonly hasLeftovers: boolean;
-  /** Whether the log ends at a damaged record. It and those after it may have been acknowledged. */
+  /** Whether the log ends at a damaged record. It and later records may have been acknowledged. */
   readonly isCutAtDamage: boolean;
-  /** Whether records are cut that only a power failure, or damage, can have left like that. */
+  /** Whether recovery cuts records in a state that only a power failure or damage can cause. */
   readonly hasCutRecords: boolean;
   /** The damaged parts before `registeredEnd`. */
   readonly skipped: readonly LogRange[];
@@ -168,7 +168,7 @@ function extendToExtents({ dispatch, extents, queues }: RecoveryParts): void {
   for (const queue of queues.opened()) {
     const end = extents.find(queue.topic.name, queue.queueId)?.end ?? 0;
     if (queue.nextOffset >= end) continue;
-    // Its pending messages are before the missing ones, which were confirmed.
+    // The queue's pending messages are before the missing messages, which were confirmed.
     const { pending } = dispatch;
     while (queue.maxOffset !== queue.nextOffset && pending.length > 0) {
       dispatch.advance(pending.firstEnd);
@@ -239,7 +239,7 @@ function findStartAsRocketMq(parts: RecoveryParts, mode: StartMode): number | un
   return start;
 }
 
-/** The offset from which on the log may be readable but not on disk. */
+/** The offset from which the log may be readable but not on disk. */
 function findRewriteStart(
   { checkpoint, segments }: RecoveryParts,
   start: number | undefined,
@@ -329,7 +329,8 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
       records.add(record);
       const { pending } = dispatch;
       dispatch.advance(Math.min(record.end, confirmOffset));
-      // Appends stop while too many messages wait. So if more follow, the oldest were confirmed.
+      // Appends stop while too many messages wait. So if more messages follow, the oldest were
+      // confirmed.
       while (pending.hasConfirmed) dispatch.advance(pending.firstEnd);
     },
     { ...options, onDamage, findDamageEnd: (at, error) => skipDamage(parts, options, at, error) },
@@ -370,7 +371,7 @@ function skipDamage(parts: RecoveryParts, scan: Scan, at: number, error?: DiskEr
   if (scan.isEndKnown) return undefined;
   if (error === undefined) return findDamageEnd(segments, at);
   const next = new LogScan(segments).findNext(at + 1, segments.end);
-  // Nothing shows where the log ends, and these may be the only copies of its last messages.
+  // Nothing shows where the log ends, and these bytes may be the only copy of its last messages.
   if (next === undefined && !startsAsReplica) throw error;
   return next;
 }

@@ -27,7 +27,7 @@ const HALF_QUEUES = 'RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC';
 /** The end of a table file of RocksDB, where it names its column family. */
 const TABLE_END_BYTES = 16_384;
 
-/** The parts that RocketMQ must finish come before those whose remedy only removes files. */
+/** Parts that RocketMQ must finish come first, then parts whose remedy only removes files. */
 const unsupported: readonly UnsupportedPart[] = [
   {
     name: 'timed messages in RocksDB',
@@ -111,7 +111,7 @@ export function findUnsupportedParts(disk: Disk, places: LogPlaces) {
   });
 }
 
-/** RocketMQ writes its process id to `abort`, this program writes 0. */
+/** RocketMQ writes its process id to `abort`. This program writes no positive number there. */
 export function hasRocketmqCrashed(disk: Disk, folder: string): boolean {
   const path = `${folder}/abort`;
   return disk.exists(path) && Number(readText(disk, path)) > 0;

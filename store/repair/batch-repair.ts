@@ -141,7 +141,7 @@ export class BatchRepair {
   }
 
   readonly #visit = (record: ScannedRecord): void => {
-    // Adding this record now would mark the damaged ones before it as lost.
+    // Adding this record now would mark the damaged records before it as lost.
     if (this.#parts.logRepair.isRunning) return;
     const { buffer, logOffset, queueOffset, size, storeTimestamp, topicEnd, topicStart } = record;
     const repaired = this.#repaired.get(

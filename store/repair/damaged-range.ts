@@ -67,7 +67,7 @@ export class DamagedRange {
 
   /** Adds filler entries, which stand for no message, up to `end`. */
   #fill(end: number, logOffset: number): void {
-    // If there is no older message, these have expired, unless the log still has its first file.
+    // Without an older message, these messages have expired, unless the log still has its first file.
     const { hasBefore, logStart } = this.bounds;
     const mayBeExpired = logStart > 0 || end <= this.queue.minOffset;
     const isExpired = mayBeExpired && !hasBefore && this.found === 0;

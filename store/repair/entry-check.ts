@@ -81,7 +81,7 @@ export class EntryCheck {
     this.#room--;
   }
 
-  /** Has the records compared that were collected so far. */
+  /** Makes the records that were collected so far due for comparison. */
   makeDue(): void {
     this.#room = 0;
   }
@@ -134,7 +134,7 @@ function findQueue({ topic, queueId }: Collected): ConsumeQueue | undefined {
   try {
     return topic.isRemoved ? undefined : topic.queue(queueId);
   } catch (error) {
-    // Those who use the queue get this error too.
+    // The users of the queue get this error too.
     if (error instanceof DiskError || error instanceof StoreError) return undefined;
     throw error;
   }

@@ -2,9 +2,9 @@
  * Adds missing old messages from the log to the index, a little at a time, while the store serves
  * requests.
  *
- * New messages are indexed as always, in files of their own. Older ones go into files before those,
- * oldest message first, so queries find more and more of them. After a restart this continues after
- * the last file that was filled.
+ * New messages are indexed as always, in their own files. Older messages go into earlier files, oldest
+ * message first, so queries find more and more of them. After a restart the build continues after the
+ * last file that was filled.
  */
 import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
 import { orEnd } from '../files/fatal-sync.ts';
@@ -160,7 +160,7 @@ export class IndexBuild {
   #finishFile(file: IndexFile): void {
     const { files } = this.#parts;
     if (!files.disk.exists(file.path)) {
-      // All its messages have expired meanwhile.
+      // All messages of the file have expired meanwhile.
       this.#files.shift();
       this.#arm(0);
     } else if (!file.writeSome(SLICE_BYTES)) {

@@ -16,7 +16,7 @@ export class LogDamage {
 
   /**
    * Walks over the records that have a byte in [from, end). Returns the start of the first damaged
-   * one, or else the end of the last. `from` may be any offset.
+   * record, or else the end of the last record. `from` may be any offset.
    */
   findIntactEnd(from: number, end: number): number {
     let at = this.findEnd(from) ?? this.findBefore(from)?.end ?? this.#segments.startFor(from);

@@ -1,10 +1,10 @@
 /**
  * Reads the whole log again and again, slowly, so that damage is repaired while other brokers still
- * have a copy. It reads off the event loop and past the page cache, one block at a time. Between
+ * have a copy. It reads off the event loop and bypasses the page cache, one block at a time. Between
  * blocks, `EntryCheck` compares the records with their queue entries.
  *
- * `gantry-scan` has the start of the file that it has reached. The next process goes on there. The
- * file also tells a master at its start that it has had a replica.
+ * `gantry-scan` has the start of the file that the patrol has reached. The next process goes on there.
+ * `gantry-scan` also tells a starting master that it has had a replica.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { type Disk, type Runtime, readText, type Timer } from '../../runtime/mod.ts';
@@ -21,7 +21,7 @@ const MIB = 1024 * 1024;
 const BLOCK_BYTES = MIB / 2;
 /** Larger records are read by the repair, because their size may be the damage. */
 const BLOCK_BYTES_MAX = 8 * MIB;
-/** A pause is as long as reading this much. So a small log is not read all the time. */
+/** A pause lasts as long as reading this many bytes, so that a small log is not read all the time. */
 export const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
 export const PAUSE_MS_MAX = 24 * 3_600_000;
 const REPAIR_MS = 200;
@@ -154,7 +154,7 @@ export class LogPatrol {
     return this.#position > from || isLarger || this.#settleRecord(block);
   }
 
-  /** If the page cache has the record intact, only the disk has changed it: it is written again. */
+  /** If the page cache has the record intact, only the disk's copy is damaged, and it is written again. */
   #settleRecord(block: Buffer): boolean {
     const { log } = this.#parts;
     const from = this.#position;

@@ -2,8 +2,8 @@
  * Verifies what readers get from the log's files, and replaces damaged records with the copies that
  * other brokers have. Readers wait meanwhile. One repair runs at a time.
  *
- * If no broker has a copy, a record whose body is intact is used as it is; any other is lost. But a
- * read error may pass, so its readers get the error, as on a broker without replicas.
+ * If no broker has a copy, a record with an intact body is used as it is, and any other record is lost.
+ * But a read error may be temporary, so readers get that error, as on a broker without replicas.
  */
 import { RECORD, RECORD_BYTES_MIN, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
 import type { Clock, Log } from '../../runtime/mod.ts';
@@ -21,18 +21,18 @@ import type { TruncationArchive } from '../log/truncation-archive.ts';
 import { LogDamage } from './log-damage.ts';
 import { encodePadding } from './padding.ts';
 
-/** Longer than one repair waits for a broker that is away. */
+/** Longer than the time that one repair waits for an absent broker. */
 export const REPAIR_MS_MAX = 90_000;
 /** Beyond this, the oldest failure is forgotten, and tried again when it is read. */
 const FAILURES_MAX = 1000;
 /** Copies are written when there are this many bytes of them. */
 const RUN_BYTES = 1024 * 1024;
-/** Two records that were stored at the same offset differ in more bytes than this. */
+/** Two different records that were stored at the same offset differ in more bytes than this. */
 const CHANGED_BYTES_MAX = 2;
 
 export interface WantedRecord {
   readonly offset: number;
-  /** Of the blank record at the end of a file, a copy has only the size and the magic number. */
+  /** For the blank record at the end of a file, a copy has only the size and the magic number. */
   isValid(copy: Buffer): boolean;
   /** Whether the damaged bytes still show that they were this record. */
   resembles(copy: Buffer): boolean;
@@ -40,7 +40,7 @@ export interface WantedRecord {
   findWitnesses(copy: Buffer): { readonly offset: number; readonly bytes: Buffer }[];
 }
 
-/** Resolves with a valid copy from a log that is equal to this one there, if there is one. */
+/** Resolves with a valid copy from a log that equals this log around the damage, if there is one. */
 export type RecordSource = (wanted: WantedRecord) => Promise<Buffer | undefined>;
 
 export interface LogRepairParts {
@@ -84,7 +84,7 @@ export class LogRepair {
     return !this.isRunning && (this.source !== undefined || !this.#parts.log.segments.hasCopies);
   }
 
-  /** Bytes of the log that are known to be damaged, and of which no broker had a copy. */
+  /** The bytes of the log that are known to be damaged, and for which no broker had a copy. */
   get lostBytes(): number {
     const { minOffset } = this.#parts.log;
     const add = (sum: number, [from, end]: [number, number]): number =>
@@ -101,7 +101,7 @@ export class LogRepair {
     return { from: at, end: this.#damage.findAfter(at, fileEnd)?.start ?? fileEnd };
   }
 
-  /** Returns false if these bytes are intact or lost. Otherwise wait, and read them again. */
+  /** Returns false if these bytes are intact or lost. Otherwise the caller must wait and read again. */
   request(offset: number, bytes = 1): boolean {
     const end = this.#clip(offset, bytes);
     const at = this.findSettledEnd(offset, end);
@@ -109,7 +109,7 @@ export class LogRepair {
     return at < end;
   }
 
-  /** Like `request`, but asks again for what is lost there, without letting the caller wait. */
+  /** Like `request`, but also tries again to repair lost bytes, without making the caller wait. */
   check(offset: number, bytes = 1): boolean {
     if (this.request(offset, bytes)) return true;
     const clipped = this.#clip(offset, bytes);
@@ -120,7 +120,7 @@ export class LogRepair {
     return false;
   }
 
-  /** Where the first damage in [from, end) begins that is not given up; else the end of a record. */
+  /** The start of the first damage in [from, end) that is not given up; else the end of a record. */
   findSettledEnd(from: number, end: number): number {
     let at = from;
     while (at < end) {
@@ -207,7 +207,7 @@ export class LogRepair {
     return true;
   }
 
-  /** Call it when the read of a record has failed. Throws `error` unless it waits for a repair. */
+  /** Call it when the read of a record has failed. Throws `error` unless the record waits for a repair. */
   requireRepair(error: unknown, offset: number): void {
     requireDiskError(error);
     if (!this.check(offset)) throw error;
@@ -305,7 +305,7 @@ export class LogRepair {
     return end;
   }
 
-  /** Gives up a damaged part, unless a broker that is away must have it. Returns whether it did. */
+  /** Gives up a damaged part, unless an absent broker must have it. Returns whether it gave it up. */
   #pad(from: number): boolean {
     const { clock, log, logger, options, truncationArchive } = this.#parts;
     const padding = !options.startsAsReplica && this.#isDamaged(from) && encodePadding(log, from);
@@ -339,8 +339,8 @@ export class LogRepair {
   }
 
   /**
-   * The record after the damage proves the copy, but it may be missing, or too new for the others. The
-   * one before it will do if the copy replaces nothing that still looks like another record.
+   * The record after the damage proves the copy, but may be missing or too new for the other brokers.
+   * The record before the damage is enough if the copy replaces nothing that looks like another record.
    */
   #findWitnesses(copy: Buffer, offset: number) {
     const { minOffset, segments, writtenEnd } = this.#parts.log;
@@ -364,7 +364,7 @@ export class LogRepair {
     return [...after, ...witness(before)];
   }
 
-  /** Each of these names a record: its seal, and its first fields with their checksum and times. */
+  /** Two things identify a record: its seal, and its first fields with their checksum and times. */
   #resembles(copy: Buffer, offset: number): boolean {
     const own = this.#parts.log.segments.salvage(offset, copy.length);
     const view = viewOf(copy);

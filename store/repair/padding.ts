@@ -1,6 +1,6 @@
 /**
- * A replica takes only valid records, so it cannot copy past a lost one. Padding takes the place of
- * that: a rolled-back record of the journal, which is in no queue, or a blank at the end of a file.
+ * A replica takes only valid records, so it cannot copy past a lost record. Padding replaces the lost
+ * record: a rolled-back record of the journal, which is in no queue, or a blank at the end of a file.
  */
 import {
   encodeRecord,
@@ -23,14 +23,14 @@ export function isPadding(record: Buffer): boolean {
   return isRolledBack && record.readInt32BE(RECORD.queueOffset) === -1;
 }
 
-/** For the damage at `from`; undefined if its record can be used, or may become readable again. */
+/** The padding for the damage at `from`; undefined if the record is usable or may become readable. */
 export function encodePadding(
   { segments, writtenEnd }: CommitLog,
   from: number,
 ): Buffer | undefined {
   const scan = new LogScan(segments);
   const next = scan.findNext(from, writtenEnd);
-  // The padding takes its time from the next record. A master soon writes one for its replica.
+  // The padding takes its time from the next record. A master soon writes a record for its replica.
   if (next === undefined || next === from || next - from > BYTES_MAX) return undefined;
   const damaged = Buffer.alloc(segments.rangeAt(from, next - from).bytes);
   const storeTimestamp = scan.find(next)?.storeTimestamp;

@@ -142,7 +142,7 @@ export class QueueRepair {
   }
 
   readonly #visit = (record: ScannedRecord): void => {
-    // Adding this record now would mark the damaged ones before it as lost.
+    // Adding this record now would mark the damaged records before it as lost.
     if (this.#parts.logRepair.isRunning) return;
     const { buffer, topicStart, topicEnd, queueId, sysFlag } = record;
     if (!hasQueueOffset(sysFlag) || isBatch(sysFlag)) return;

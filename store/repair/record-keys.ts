@@ -16,7 +16,7 @@ export class RecordKeys {
   readonly #requests: DispatchRequests;
   readonly #position = new RecordPosition();
   readonly #properties: RecordProperties = { buffer: Buffer.alloc(0), scan: new PropertyScan() };
-  /** The topic of the last record; the next one often has the same. */
+  /** The topic of the last record. The next record often has the same topic. */
   #topic: StoredTopic = topicNamed('');
 
   constructor() {

@@ -1,7 +1,7 @@
 /**
- * Has the damage repaired that a start has found. A later message shows that its queue lacks an entry.
- * But if the damaged message was the last of its queue, only the repaired record shows that. Until
- * then, a new message could get its queue offset, so appends and checkpoints wait.
+ * Requests the repair of damage that a start has found. A later message shows that its queue lacks an
+ * entry. But if the damaged message was the last of its queue, only the repaired record shows the gap.
+ * Until the repair, a new message could get the same queue offset, so appends and checkpoints wait.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
@@ -14,7 +14,7 @@ import type { Queues } from '../queues/queues.ts';
 import { type LogRepair, REPAIR_MS_MAX } from './log-repair.ts';
 
 const CHECK_MS = 20;
-/** After this time, what is left of a record is believed. */
+/** After this time, the remains of a damaged record are trusted. */
 const HOLD_MS = 2000;
 const RECORD_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -103,7 +103,7 @@ export class SkippedRecords {
     const { queues } = this.#parts;
     const { buffer, logOffset, queueId, queueOffset, sysFlag, topicEnd, topicStart } = record;
     const topic = buffer.toString('utf8', topicStart, topicEnd);
-    // The name or the queue id may be what has changed.
+    // The damage may be in the topic name or the queue id.
     const isKnown = () => queues.names.has(topic) && queues.storedIds(topic).has(queueId);
     if (!hasQueueOffset(sysFlag) || (record.isChanged && !isKnown())) return;
     const queue = queues.topic(topic).queue(queueId);

@@ -1,12 +1,12 @@
 /**
- * Watches disk usage. Above one level, files are removed early; above another, messages are
- * refused. They are also refused after a failed write, until there is space again. The space above
- * that level is a reserve for the records without which consumers cannot go on.
+ * Watches disk usage. Above one level, files are removed early; above another, messages are refused.
+ * Messages are also refused after a failed write, until there is space again. The space above the
+ * second level is a reserve for the records without which consumers cannot go on.
  *
- * Log, queues and index may be on different disks. The fullest one decides: removing messages frees
- * space on all three, and a message needs space on each. A log with several folders has room as long
- * as one of them has, and the file that is being written can grow. If only that file cannot,
- * messages are refused but none is removed: the oldest files may all be on other disks.
+ * Log, queues and index may be on different disks. The fullest disk decides: removing messages frees
+ * space on all three, and a message needs space on each. A log with several folders has room while one
+ * folder has room and the current file can grow. If only the current file cannot grow, messages are
+ * refused but none is removed: the oldest files may all be on other disks.
  */
 import type { Disk, DiskError, DiskSpace, Log } from '../../runtime/mod.ts';
 import type { LogFolders } from '../files/log-folders.ts';
@@ -14,7 +14,7 @@ import type { StoreFolders } from '../files/store-files.ts';
 
 /** Above this used share, the reserve is used up. */
 const RESERVE_END_RATIO = 0.98;
-/** The free room ends this far below a level. That of the log leaves more, for the minimums. */
+/** The free room ends this far below a level. The log's margin is larger, for the minimums. */
 const MARGIN = { usual: 0.03, logToRefusals: 0.08 };
 
 /** Used shares of the disk, between 0 and 1. */
@@ -93,7 +93,7 @@ export class DiskGuard {
     return this.#ratio;
   }
 
-  /** Like `ratio`, but only of disks on which removing messages is sure to free space. */
+  /** Like `ratio`, but only for the disks on which removing messages is sure to free space. */
   get cleaningRatio(): number {
     return this.#cleaningRatio;
   }
@@ -166,7 +166,7 @@ export class DiskGuard {
     return writable.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
   }
 
-  /** The disk of the file that is being written, if it is full before that file is. */
+  /** The disk of the file that is being written, if the disk fills up before that file does. */
   #findBlockedLog(): StoreDisk | undefined {
     const written = this.logEnd && this.#spread?.findCurrentFile(this.logEnd());
     if (written === undefined) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Knows where the log must begin, so that a start notices first files that no master has given up.
- * The extents say it, but only together with a checkpoint. `gantry-log-start` says it from the first
- * moment, in 20 digits. The extents come first, because older versions update only those.
+ * Knows where the log must begin, so that a start notices missing first files that no master has given
+ * up. The extents record the start, but only together with a checkpoint. `gantry-log-start` has it from
+ * the first moment, in 20 digits. The extents have priority, because older versions update only them.
  */
 import { type Disk, readText } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
@@ -19,7 +19,7 @@ export class LogStart {
   readonly #disk: Disk;
   readonly #path: string;
   #noted: number | undefined;
-  /** When the store was opened, its log began later than it should, or nothing told where. */
+  /** When the store was opened, its log began later than it should, or the right start was unknown. */
   readonly wasMissing: boolean;
 
   constructor(disk: Disk, folder: string, found: FoundLog) {
@@ -47,7 +47,7 @@ export class LogStart {
     const { log } = extents;
     if (log !== undefined && log.end > log.start) return extents.lacksFirstFiles(start);
     if (!checkpoint.isWhole) return start > (this.#noted ?? 0);
-    // Otherwise RocketMQ may have used the store since, with its own retention.
+    // Without an own crash, RocketMQ may have used the store since, with its own retention.
     return wasOwnCrash && start > (this.#noted ?? start);
   }
 }

@@ -55,17 +55,17 @@ export interface RetentionOptions {
 
 /** A part of the broker that needs messages to be kept beyond the retention time. */
 export interface RetentionHold {
-  /** What needs them, for the log: "delayed messages". */
+  /** The name of the hold in the log, such as "delayed messages". */
   readonly name: string;
   /** The log offset of the oldest message that it needs; infinite if there is none. */
   readonly neededFrom: () => number;
   /** Its messages have a longer retention time, so only `mayCleanForcibly` removes them early. */
   readonly delaysExpiry?: boolean;
-  /** Not even a full disk removes what it needs. */
+  /** Even a full disk does not remove the messages of this hold. */
   readonly isFirm?: boolean;
-  /** It ends by itself, when its messages have been delivered or written again. */
+  /** The hold ends by itself, when its messages have been delivered or written again. */
   readonly endsByItself?: boolean | undefined;
-  /** A client can make it last for ever, so what only it keeps counts as free room. */
+  /** A client can make the hold last for ever, so files kept only by it count as free room. */
   readonly isOpenEnded?: boolean | undefined;
 }
 
@@ -99,7 +99,7 @@ export interface RetentionParts {
 export class Retention {
   readonly #parts: RetentionParts;
   readonly #users: RetentionHold[] = [];
-  /** Who needs the oldest file, which has expired. */
+  /** The hold that needs the oldest file, which has expired. */
   #keptFor: RetentionHold | undefined;
   options: RetentionOptions;
   /** Called in each pass. A store by itself removes all that it proposes. */
@@ -133,8 +133,9 @@ export class Retention {
   }
 
   /**
-   * For a disk that is small beside the retention. While `isOn`, a full disk keeps the files of waiting
-   * messages, and the deliveries that free them may use the reserve. They go if that is not enough.
+   * For a disk that is small for the retention time. While `isOn`, a full disk keeps the files of
+   * waiting messages, and their deliveries may use the reserve. If that is not enough, the files are
+   * removed.
    */
   keepWaitingMessages(isOn: boolean): void {
     this.#parts.guard.lendsToCopies = isOn;
@@ -158,7 +159,7 @@ export class Retention {
     this.onProposal(proposal ?? { expiredEnd: 0, forcedEnd: 0 });
   }
 
-  /** Removes some files before `end`. Those that somebody needs stay, unless it `isForcible`. */
+  /** Removes some files before `end`. Files that somebody needs stay, unless `isForcible` is set. */
   removeBefore(end: number, isForcible = false): void {
     if (this.#isStopped) return;
     changeState(() => {
@@ -168,7 +169,7 @@ export class Retention {
   }
 
   /**
-   * What tenants can store after `logEnd`. That includes expired files which go when their room is
+   * The room for tenants after `logEnd`. It includes expired files that are removed when their room is
    * needed. Throws `DiskError`.
    */
   measureRoom(): { entries: DiskSpace; log: DiskSpace; logEnd: number } {
@@ -230,11 +231,11 @@ export class Retention {
       this.#hasExpired(next) &&
       !this.#users.some((it) => it.delaysExpiry && it.neededFrom() < next);
     if (!guard.isShared()) return this.#findEnd((next) => isForcible || isOver(next));
-    // What has counted as free room goes first.
+    // Files that have counted as free room are removed first.
     const expiredEnd = this.#findExpiredEnd();
     if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
     if (isForcible) this.#notForced.raise({ ratio: guard.ratio });
-    // Those who need an expired file may have to write before they can let it go.
+    // The users of an expired file may have to write before they can release it.
     return guard.ratio >= guard.levels.refuseRatio ? this.#findEnd(isOver) : 0;
   }
 
@@ -267,7 +268,7 @@ export class Retention {
     }
   }
 
-  /** The end of the first files that `mayGo`, which gets the end of each. */
+  /** The end of the first files for which `mayGo` is true. `mayGo` gets the end of each file. */
   #findEnd(mayGo: (next: number) => boolean): number {
     const { guard, keepFrom, log, lostFiles } = this.#parts;
     // A firm hold may change whether copies are taken, so it is asked first.
@@ -292,7 +293,7 @@ export class Retention {
     return finishedMs <= this.cutoffMs;
   }
 
-  /** What was stored until this time has expired. */
+  /** Messages that were stored up to this time have expired. */
   get cutoffMs(): number {
     return this.#parts.expiry.cutoffMs(this.options.reservedHours * HOUR_MS);
   }

@@ -13,7 +13,7 @@ export const text = (pattern: string, expected: string, description: string, max
 export const secretName = (description: string) =>
   text('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$', 'the name of a Secret', description);
 
-/** Of the token of the pods' service account, unless the manifest names another. */
+/** The audience of the pods' service account token, unless the manifest names another. */
 export const AUDIENCES = {
   webIdentity: 'sts.amazonaws.com',
   podIdentity: 'pods.eks.amazonaws.com',

@@ -25,9 +25,7 @@ interface WithCluster {
   readonly clusterRef: ClusterReference;
 }
 
-/**
- * In another cluster it would be a different topic or group, and the first would be left unmanaged.
- */
+/** A move to another cluster would make a new topic or group, and leave the old one unmanaged. */
 export function clusterReferenceTransition<Spec extends WithCluster>(): TransitionRule<Spec> {
   return {
     path: 'spec.clusterRef',

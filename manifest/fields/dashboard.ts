@@ -161,7 +161,7 @@ const RESERVED: ReservedKeys = {
 const reservedIn = ({ config }: DashboardSpec) =>
   Object.entries(RESERVED).filter(([key]) => Object.hasOwn(config, key));
 
-/** As if the block were a spec of its own. */
+/** These rules are written as if the block were a whole spec. */
 const ownRules: readonly Rule<DashboardSpec>[] = [
   {
     path: 'spec.oidc',

@@ -4,7 +4,7 @@ import { block } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';
 import { dnsLabel, integer, listMap, oneOf, textMap } from '../schema/scalars.ts';
 
-/** The most groups that a cluster can have, and its name servers. */
+/** The highest number of groups in a cluster, plus one for its name servers. */
 export const TARGETS_MAX = 32 * 64 + 1;
 const WORD = '([a-z0-9]|\\{name\\})';
 const LABEL = `${WORD}(-*${WORD})*`;

@@ -5,7 +5,7 @@ import { anyTextMap, dnsLabel, oneOf } from '../schema/scalars.ts';
 
 /** The version for new manifests. */
 export const API_VERSION = 'gantrymq.io/v1';
-/** It has the same fields. The operator uses it, because the CRDs of every release serve it. */
+/** This version has the same fields. The operator uses it, because every release's CRDs serve it. */
 export const OLDEST_API_VERSION = 'gantrymq.io/v1alpha1';
 export const API_VERSIONS = [OLDEST_API_VERSION, API_VERSION] as const;
 

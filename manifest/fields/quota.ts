@@ -57,7 +57,7 @@ export const tenantLimits = () =>
     ),
   );
 
-/** The most that brokers take. */
+/** The highest limit that brokers accept. */
 const LIMIT_MAX = 999_999_999_999_999;
 
 /** The limits as brokers take them, sorted by name. A size of 0 is no limit. */

@@ -7,7 +7,7 @@ interface WithStorage {
   readonly storage: StorageSpec;
 }
 
-/** `canMigrate`: whether its pods copy their data from each other. */
+/** `canMigrate`: whether the component's pods copy their data from each other. */
 export function storageTransitions<Spec extends WithStorage>(
   canMigrate = true,
 ): TransitionRule<Spec>[] {
@@ -67,7 +67,7 @@ function atLeast(floor: string): string {
   return `quantity(self.spec.storage.size).compareTo(quantity(${floor})) >= 0`;
 }
 
-/** Rows for fields that `gantry up` refuses because only the operator `does` that. */
+/** Rows for fields that `gantry up` refuses. `does` says what only the operator can do. */
 export function operatorOnly(does: string, ...fields: readonly string[]): UnimplementedField[] {
   return fields.map((field) => ({
     path: `spec.${field}`,

@@ -43,7 +43,7 @@ const clientMetrics = Type.Optional(
 const description = 'Export to an OpenTelemetry collector. Left out, there is none.';
 const ofProxy = block({ ...ofAll, tracePercent, clientMetrics }, { description });
 
-/** A RocketMQCluster has the fields of a Proxy. */
+/** The block of each kind. A RocketMQCluster has the same fields as a Proxy. */
 export const telemetryBlocks = {
   Controller: Type.Optional(block(ofAll, { description })),
   BrokerSet: Type.Optional(block({ ...ofAll, tracePercent }, { description })),
@@ -52,7 +52,7 @@ export const telemetryBlocks = {
 
 export type TelemetrySpec = Static<typeof ofProxy>;
 
-/** What a component of this kind gets of its cluster's `telemetry`. */
+/** The part of a cluster's `telemetry` that a component of this kind gets. */
 export function telemetryFor(
   kind: string,
   telemetry: TelemetrySpec | undefined,

@@ -80,7 +80,7 @@ export function celIsDledger(spec: string): string {
   return `(has(${spec}.election) && ${spec}.election == 'DLedger')`;
 }
 
-/** A rule that only DLedger groups must keep. */
+/** A rule that applies only to DLedger groups. */
 function dledgerRule(
   field: string,
   { cel, holds }: { cel: string; holds: (spec: BrokerSetSpec) => boolean },

@@ -135,10 +135,7 @@ function child(
   };
 }
 
-/**
- * Labels of tools such as Helm: with them, a tool would treat components as objects that it
- * installed.
- */
+/** Labels of tools such as Helm. A tool would treat a component with its label as its own object. */
 const OF_TOOLS =
   /^(?:app\.kubernetes\.io\/(?:managed-by|instance|version)|helm\.sh\/.*|argocd\.argoproj\.io\/.*|[a-z]+\.toolkit\.fluxcd\.io\/.*)$/;
 

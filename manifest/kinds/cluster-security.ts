@@ -11,14 +11,14 @@ type Role = 'NameServer' | 'Controller' | 'BrokerSet' | 'Proxy';
 /** The objects that a cluster makes, and the name by which its servers know each other. */
 export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'namespace'>) {
   return {
-    /** What the pods mount. */
+    /** The Secret that the pods mount. */
     tlsSecret: `${name}-server-tls`,
     /** The newest certificate, from the operator's authority or from cert-manager. */
     authoritySecret: `${name}-authority`,
     issuedSecret: `${name}-issued-tls`,
     caBundle: `${name}-ca-bundle`,
     serverSecret: `${name}-server-user`,
-    /** Has only the identity of proxies, which follows from the user of the servers. */
+    /** Holds only the identity of proxies, which is derived from the user of the servers. */
     proxySecret: `${name}-proxy-user`,
     adminSecret: `${name}-admin`,
     /** The authorities of the servers and of the clients. */
@@ -28,13 +28,13 @@ export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'name
   };
 }
 
-/** Of all issuers whose tokens it accepts. */
+/** The names of all issuers whose tokens the cluster accepts. */
 export function issuerNames({ spec: { auth } }: RocketMQCluster): string[] {
   const names = auth?.issuers?.flatMap(({ name }) => name ?? []) ?? [];
   return auth?.serviceAccounts?.enabled === true ? [KUBERNETES_ISSUER, ...names] : names;
 }
 
-/** Each cluster has its own by default, so that none can use the tokens of another's clients. */
+/** By default each cluster has its own audience, so it cannot use tokens meant for another cluster. */
 export function serviceAccountAudience({ metadata, spec }: RocketMQCluster): string {
   return spec.auth?.serviceAccounts?.audience ?? `${metadata.name}.${metadata.namespace}.gantry`;
 }

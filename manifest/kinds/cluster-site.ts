@@ -14,7 +14,7 @@ interface ClusterSpec {
   readonly auth?: Template<BrokerSetSpec['auth']>;
 }
 
-/** Nothing while a running cluster is still being closed: its brokers would refuse the options. */
+/** Returns nothing until the cluster has `tls` and `auth`: its brokers would refuse the options. */
 export function siteFields(spec: ClusterSpec): { readonly site?: SetSiteSpec } {
   if (spec.site === undefined || !hasTls(spec) || !hasAuth(spec)) return {};
   const { primary, generation: _generation, secretName: _secretName, ...link } = spec.site;

@@ -36,7 +36,7 @@ interface Change {
   readonly volumeFloor: string | undefined;
 }
 
-/** The same in CEL. */
+/** Like `Change`, as CEL expressions. */
 interface CelChange {
   readonly now: CelBlock;
   readonly before: CelBlock;
@@ -54,7 +54,7 @@ interface CelBlock {
 interface ComponentRule {
   readonly field: string;
   readonly cel: (change: CelChange) => string;
-  /** An exception that does not look at `before`. It is apart, because nested loops cost too much. */
+  /** An exception that does not read `before`. Kept separate, because nested loops cost too much. */
   readonly unless?: (change: CelChange) => string;
   readonly holds: (change: Change) => boolean;
   readonly message: string;
@@ -102,7 +102,7 @@ export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
   ),
 ];
 
-/** As `storageTransitions` of the component with this `spec`. */
+/** The same rules as `storageTransitions` gives the component with this `spec`. */
 function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
   const { size } = (withDefaults(spec, {}) as { storage: { size: string } }).storage;
   const bytesOf = ({ storage }: Block): number => requireBytes(storage?.size ?? size);
@@ -134,7 +134,7 @@ function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
 
 function storageClassRule(canMigrate: boolean): ComponentRule {
   const field = 'storage.storageClassName';
-  // An empty name is a value of its own, and no class has a name with a space.
+  // A space stands for no class: the empty name is a real value, and no class name has a space.
   const classOf = (block: CelBlock): string => block.value(field, "' '");
   const migrates = ({ now }: CelChange): string =>
     `${now.value('storage.migrate', 'false')} && ${now.has(field)}`;

@@ -28,7 +28,7 @@ const condition = (type: string): string => `.status.conditions[?(@.type=="${typ
 
 const ready: Column = { name: 'Ready', type: 'string', jsonPath: condition('Ready') };
 const version: Column = { name: 'Version', type: 'string', jsonPath: '.status.version' };
-/** The reason for its readiness in one word, because messages may be long. */
+/** The reason of the condition `Ready`, which is one word; messages may be long. */
 const reason: Column = {
   name: 'Reason',
   type: 'string',

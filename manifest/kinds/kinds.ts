@@ -67,7 +67,7 @@ import { topicManifest, topicRules, topicTransitions } from './topic.ts';
 import { userManifest, userRules, userTransitions } from './user.ts';
 
 export interface Kind<Manifest> {
-  /** Of the whole manifest, without its status. */
+  /** The schema of the whole manifest, without its status. */
   readonly schema: TSchema;
   readonly status: TSchema;
   readonly rules: readonly StatedRule[];

@@ -100,7 +100,7 @@ const ownFields = {
   overrides: overridesBlock(),
 };
 
-/** As part of a RocketMQCluster, which adds the references. */
+/** The proxy as a block of a RocketMQCluster, which adds the references. */
 export const proxyBlock = block({
   ...ownFields,
   autoscaled: Type.Boolean({

@@ -1,7 +1,7 @@
 /**
  * `RocketMQCluster`: a whole cluster in one object, for the common case. The operator makes a
- * NameServer, a Controller, BrokerSets and a Proxy from it. It passes on only what its user wrote:
- * other fields get their defaults on the component, where an autoscaler or a person may set them.
+ * NameServer, a Controller, BrokerSets and a Proxy from it, and passes on only what the user wrote.
+ * Other fields get their defaults on the component, where an autoscaler or a person may set them.
  */
 
 import Type, { type Static } from 'typebox';

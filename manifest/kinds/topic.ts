@@ -177,7 +177,7 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     stated: 'it cannot change',
   },
   {
-    // A manifest with only the attribute may change it: the brokers then say what they refuse.
+    // A manifest that uses only the attribute may change it; the brokers then report any refusal.
     path: 'spec.compacted',
     cel: `(!has(self.compacted) && !has(oldSelf.compacted)) || ${isCompactedInCel('self')} == ${isCompactedInCel('oldSelf')}`,
     holds: ({ spec: now }, { spec: before }) =>

@@ -107,7 +107,7 @@ export function hasPassword({ spec }: Named<UserSpec>): boolean {
   return spec.password.enabled ?? (subject === undefined || spec.password.secretName !== undefined);
 }
 
-/** The tokens that sign it in. */
+/** The subject of the tokens that sign the user in. */
 export function findTokenSubject({ metadata, spec }: User): UserSpec['oidc'] {
   if (spec.serviceAccountName === undefined) return spec.oidc;
   const subject = `system:serviceaccount:${metadata.namespace}:${spec.serviceAccountName}`;

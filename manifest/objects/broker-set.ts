@@ -47,7 +47,7 @@ import {
   statefulSet,
 } from './workload.ts';
 
-/** Without the cache. */
+/** The memory of a broker with tiered storage, without the cache. */
 const TIERED_BROKER_MIB = 384;
 const TIER_CACHE_BYTES = 64 * 2 ** 20;
 
@@ -68,7 +68,7 @@ export interface BrokerContext {
   readonly nameServers: readonly string[];
   /** host:port of every controller in `spec.controllers`. */
   readonly controllers: readonly string[];
-  /** How long these are to wait for a heartbeat. */
+  /** How long the controllers should wait for a heartbeat. */
   readonly heartbeatMs?: number | undefined;
 }
 
@@ -77,15 +77,15 @@ export interface GroupShape {
   readonly name: string;
   /** The content of the group's `broker.conf`. */
   readonly properties: Properties;
-  /** Number of pods; by default that of the spec. */
+  /** The number of pods; by default the number in the spec. */
   readonly replicas?: number | undefined;
-  /** Whether a pod that it needs may be evicted now, as for the drain of a node. */
+  /** Whether a pod that the group needs may be evicted now, as when a node is drained. */
   readonly isEvictable?: boolean;
-  /** The number of brokers that it is to have while it runs; by default that of the spec. */
+  /** The number of brokers that the group should have while it runs; by default as in the spec. */
   readonly copies?: number;
   /** Pods that are known not to be in sync. */
   readonly latePods?: readonly string[];
-  /** The pod of its master, if one is known to serve. */
+  /** The pod of the group's master, if a master is known to serve. */
   readonly masterPod?: string | undefined;
   /** The templates of an existing StatefulSet, which cannot be changed. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
@@ -167,7 +167,7 @@ function retentionOf({ replicas, storage: { retention } }: BrokerSetSpec, runnin
   return running < replicas ? ({ ...retention, whenScaled: 'Retain' } as const) : retention;
 }
 
-/** The number of brokers in sync that an eviction must leave to a group of several. */
+/** The number of in-sync brokers that must remain after an eviction, in a group of several. */
 export function keptInSync(spec: BrokerSetSpec): number {
   const majority = Math.floor(spec.replicas / 2) + 1;
   // A group that needs all of its brokers must not block every drain.
@@ -190,7 +190,7 @@ function groupBudget(role: Role, spec: BrokerSetSpec, shape: GroupShape): PodDis
   return { ...budget, spec: { minAvailable, selector } };
 }
 
-/** Selects `onlyPod`, or else all brokers. Each of them passes connections on to the master. */
+/** Selects `onlyPod`, or else all brokers. Each broker passes connections on to the master. */
 function masterService({ owner }: Role, group: string, onlyPod: string | undefined): Service {
   return {
     apiVersion: 'v1',
@@ -215,7 +215,7 @@ function advertised({ metadata, spec }: BrokerSet, group: string): string {
   return `$(POD_NAME).${group}.${metadata.namespace}.svc`;
 }
 
-/** The threads of tiered storage need memory, and its running loads as much as its cache. */
+/** Tiered storage needs memory for its threads and its cache, and as much again for running loads. */
 function tierRequests({ tiering }: BrokerSetSpec): Record<string, string> {
   if (tiering === undefined) return {};
   const cacheMiB = (findBytes(tiering.cacheSize) ?? TIER_CACHE_BYTES) / 2 ** 20;

@@ -29,7 +29,7 @@ export const POD_INDEX = {
   valueFrom: { fieldRef: { fieldPath: `metadata.labels['${POD_INDEX_LABEL}']` } },
 };
 
-/** `version` is that of the operator, which applies when the spec names none. */
+/** `version` is the operator's version, which applies when the spec names none. */
 export function controllerObjects(
   controller: Controller,
   version: string,
@@ -56,7 +56,7 @@ export function controllerObjects(
     serviceAccount(metadataOf(owner, name)),
     configMap(role, properties),
     headlessService(role, name),
-    // One of three or five can be missed.
+    // A quorum of three or five survives the loss of one controller.
     disruptionBudget(role, name, 1),
     statefulSet(role, {
       name,
@@ -67,7 +67,7 @@ export function controllerObjects(
   ];
 }
 
-/** The address of each controller: they need each other's, and brokers ask all of them. */
+/** The address of each controller. Controllers call each other, and brokers ask all of them. */
 export function controllerAddresses(controller: Controller): string[] {
   const { metadata, spec } = controller;
   const name = controllerName(controller);
@@ -75,7 +75,7 @@ export function controllerAddresses(controller: Controller): string[] {
   return podAddresses(metadata, { name, serviceName: name, replicas, port: CONTROLLER_PORT });
 }
 
-/** The name of its StatefulSet, and of the pods without their ordinals. */
+/** The name of the StatefulSet, which is also the name of the pods without their ordinals. */
 export function controllerName({ metadata }: Controller): string {
   return `${metadata.name}-controller`;
 }

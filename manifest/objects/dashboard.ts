@@ -1,6 +1,6 @@
 /**
- * The Kubernetes objects of `dashboard` in a RocketMQCluster. There is one pod, because sessions are
- * in its memory. An old pod stays until the new one is ready, so it outlasts a wrong change. Pure.
+ * The Kubernetes objects of `dashboard` in a RocketMQCluster. There is one pod, because sessions are in
+ * its memory. The old pod stays until the new one is ready, so a wrong change stops nothing. Pure.
  */
 import { gzipSync } from 'node:zlib';
 import type { DashboardSpec } from '../fields/dashboard.ts';
@@ -24,18 +24,18 @@ import { clientService, configMap, deployment, metadataOf, serviceAccount } from
 export const DASHBOARD_PORT = 8082;
 
 export interface Dashboard {
-  /** With `tls` and `auth` as its servers have them now. */
+  /** The cluster with `tls` and `auth` as its servers have them now. */
   readonly cluster: RocketMQCluster;
   readonly spec: DashboardSpec;
   /** Version of the operator, which applies when the spec names none. */
   readonly version: string;
-  /** The repository of its image, if the manifest names none. */
+  /** The repository of the dashboard's image, if the manifest names no image. */
   readonly images?: string;
   /** A version whose image is known to take a hash for the admin's password. */
   readonly hashingVersion?: string;
 }
 
-/** By the name among clients: `namespace/name` of the object. */
+/** Maps the name that clients use to the `namespace/name` of the object. */
 export type ManagedTables = Readonly<
   Record<'topics' | 'groups' | 'users', Readonly<Record<string, string>>>
 >;
@@ -45,7 +45,7 @@ export const NOTHING_MANAGED: ManagedTables = { topics: {}, groups: {}, users: {
 /** The ConfigMap `<cluster>-dashboard` is the one for Grafana. */
 export function dashboardNames({ name }: Pick<Metadata, 'name'>) {
   return {
-    /** Of the Deployment, the Service, the Ingress and the ServiceAccount. */
+    /** The name of the Deployment, the Service, the Ingress and the ServiceAccount. */
     name: `${name}-dashboard`,
     configMap: `${name}-dashboard-config`,
     managedMap: `${name}-dashboard-managed`,
@@ -117,7 +117,7 @@ export function managedMap(dashboard: Dashboard, tables: ManagedTables): ConfigM
   };
 }
 
-/** Undefined if the spec asks for none. */
+/** Returns undefined if the spec asks for no Ingress. */
 export function dashboardIngress(
   dashboard: Dashboard,
 ): (KubernetesObject & { readonly spec: object }) | undefined {
@@ -157,7 +157,7 @@ function imageOf(dashboard: Dashboard) {
   };
 }
 
-/** The pod gets only the hash, unless its image may be one that would take that for the password. */
+/** The pod gets only the hash, unless its image might mistake the hash for the password. */
 function loginItemsOf(dashboard: Dashboard): object {
   const { cluster, spec, hashingVersion } = dashboard;
   const isKnown =

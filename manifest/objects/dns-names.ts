@@ -3,10 +3,10 @@ import { securityNames } from '../kinds/cluster-security.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import { masterServiceName } from '../role-files/broker-conf.ts';
 
-/** Groups that do not exist yet have their names already, so that their pods start with them. */
+/** The certificate also names this many future groups, so that their pods can start with it. */
 const EXTRA_GROUPS = 8;
 
-/** `groupCounts` has, by group prefix, how many indexes are in use. */
+/** `groupCounts` holds the number of indexes in use, by group prefix. */
 export function dnsNamesOf(
   { metadata, spec }: RocketMQCluster,
   groupCounts: ReadonlyMap<string, number>,

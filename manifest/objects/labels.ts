@@ -19,7 +19,7 @@ export interface Owner {
   readonly component: Component;
   readonly metadata: Metadata;
   readonly version: string;
-  /** The broker group, for objects of one. */
+  /** The broker group, if the object belongs to one. */
   readonly group?: string;
   /** Name of the cluster for clients, for data of brokers. */
   readonly clusterName?: string;

@@ -22,7 +22,7 @@ import {
 export const NAME_SERVER_PORT = 9876;
 export const NAME_SERVER_FILE = 'namesrv.conf';
 
-/** `version` is that of the operator, which applies when the spec names none. */
+/** `version` is the operator's version, which applies when the spec names none. */
 export function nameServerObjects(
   nameServer: NameServer,
   version: string,

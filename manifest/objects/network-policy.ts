@@ -1,6 +1,6 @@
 /**
- * The NetworkPolicy of a RocketMQCluster. Its own pods and operators reach every port; all others
- * reach only the ports for clients, for metrics and of the dashboard. Pure.
+ * The NetworkPolicy of a RocketMQCluster. The cluster's pods and operators reach every port. All other
+ * pods reach only the ports for clients, for metrics and for the dashboard. Pure.
  */
 import { PROXY_PORTS } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
@@ -24,7 +24,7 @@ const OPERATORS = {
   },
 };
 
-/** `externalPorts` are those that Services for outside clients lead to. */
+/** `externalPorts` are the ports that the Services for outside clients lead to. */
 export function networkPolicy(
   cluster: RocketMQCluster,
   externalPorts: readonly number[],
@@ -72,7 +72,7 @@ export function networkPolicy(
   };
 }
 
-/** The namespace of a second site in this Kubernetes. Its brokers, proxies and clients come here. */
+/** The namespace of a second site in this Kubernetes, whose brokers, proxies and clients call us. */
 function otherSiteOf({ spec }: RocketMQCluster): string[] {
   const { host, namespace } = spec.site?.other ?? {};
   return host === undefined && namespace !== undefined ? [namespace] : [];
@@ -87,7 +87,7 @@ function allowDashboard({ spec }: RocketMQCluster, clients: readonly object[]): 
   return allow([DASHBOARD_PORT], spec.networkPolicy?.dashboard ?? usual);
 }
 
-/** Kubernetes takes an empty list of peers or ports for all of them. */
+/** Kubernetes reads an empty list as all peers or all ports. */
 function allow(ports: readonly number[], from: readonly object[] | undefined): object[] {
   if (ports.length === 0 || from?.length === 0) return [];
   return [{ ...(from && { from }), ports: ports.map((port) => ({ protocol: 'TCP', port })) }];

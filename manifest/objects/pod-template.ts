@@ -26,7 +26,7 @@ import { type Spreading, withAntiAffinity } from './spread.ts';
 
 export const MANAGEMENT_PORT = 8090;
 
-/** A claim of it is named `data-<pod>`. */
+/** The claim of this volume is named `data-<pod>`. */
 export const DATA_VOLUME = 'data';
 
 interface PodOwnerSpec extends ImageSpec, SecuritySpec {
@@ -53,10 +53,10 @@ export interface PodRole {
   readonly env: readonly EnvironmentVariable[];
   readonly serviceAccount: string;
   readonly spreading: Spreading;
-  /** Ports besides those for remoting and management. */
+  /** The ports besides the remoting port and the management port. */
   readonly morePorts?: Container['ports'];
   readonly lifecycle?: Container['lifecycle'];
-  /** Default requests that differ from those of its component. */
+  /** Default resource requests that differ from the defaults of the component. */
   readonly requests?: Requests;
 }
 
@@ -217,8 +217,8 @@ function volumesOf({ spec, file }: PodRole): PodSpec['volumes'] {
 }
 
 /**
- * The claim templates of the pods; empty for ephemeral storage. A claim has the owner of its data
- * from the start, because it outlives its component, and a new one of the same name may find it.
+ * The claim templates of the pods; empty for ephemeral storage. A claim names the owner of its data
+ * from the start, because it outlives its component, and a new component of that name may find it.
  */
 export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplate[] {
   if (storage.ephemeral !== undefined) return [];

@@ -28,7 +28,7 @@ import {
 
 export const PROXY_FILE = 'rmq-proxy.json';
 
-/** `version` is that of the operator, which applies when the spec names none. */
+/** `version` is the operator's version, which applies when the spec names none. */
 export function proxyObjects(proxy: Proxy, version: string, properties: Properties): Rendered[] {
   const { spec } = proxy;
   const name = proxyName(proxy);
@@ -66,7 +66,7 @@ export function proxyOwner(proxy: Proxy, version: string): Owner {
   };
 }
 
-/** The name of its Deployment and ConfigMap. */
+/** The name of the proxy's Deployment and ConfigMap. */
 export function proxyName({ metadata }: Proxy): string {
   return `${metadata.name}-proxy`;
 }

@@ -19,15 +19,15 @@ export const APART: SpreadSpec = { zone: 'Preferred', host: 'Preferred' };
 export const ZONE_LABEL = 'topology.kubernetes.io/zone';
 
 interface Selectors {
-  /** Selects the pods that stand in for each other. */
+  /** Selects the pods that can replace each other. */
   readonly group: Labels;
-  /** Selects these and the pods of other groups, if there are several. */
+  /** Selects the pods of all groups of the set, if it has several. */
   readonly set?: Labels;
 }
 
 /**
- * The scheduler adds up scores, so a constraint alone can lose against a node with more free memory.
- * An anti-affinity beside it cannot. Other groups of the set have a low weight: they only decide
+ * The scheduler adds up scores, so a constraint alone can lose against a node with more free memory. An
+ * additional anti-affinity prevents that. Other groups of the set have a low weight: they only decide
  * between nodes that are equally good for the group.
  */
 export function spreadingOf({ zone, host }: SpreadSpec, { group, set }: Selectors): Spreading {
@@ -39,7 +39,7 @@ export function spreadingOf({ zone, host }: SpreadSpec, { group, set }: Selector
     constraints: wanted.map(({ topologyKey, strength }) => ({
       maxSkew: 1,
       whenUnsatisfiable: strength === 'Required' ? 'DoNotSchedule' : 'ScheduleAnyway',
-      // A node that the pods do not tolerate would count as an empty place that they must wait for.
+      // Otherwise a node that the pods do not tolerate would count as free, and pods would wait for it.
       ...(strength === 'Required' && { nodeTaintsPolicy: 'Honor' }),
       ...term(topologyKey, group),
     })),
@@ -57,7 +57,7 @@ function term(topologyKey: string, matchLabels: Labels): Term {
   return { topologyKey, labelSelector: { matchLabels } };
 }
 
-/** The user's `affinity`, with our terms after those that it has. */
+/** The user's `affinity`, with our terms appended to the user's terms. */
 export function withAntiAffinity(affinity: Term = {}, { preferred, required }: Spreading): Term {
   const given = (affinity['podAntiAffinity'] ?? {}) as Term;
   const lists = Object.entries({

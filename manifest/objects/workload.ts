@@ -50,7 +50,7 @@ export function configMap({ owner, file }: PodRole, properties: Properties): Con
   };
 }
 
-/** Gives each pod a host name, before it is ready too. */
+/** Gives each pod a host name, even before the pod is ready. */
 export function headlessService({ owner, listenPort }: Role, name: string): Service {
   return {
     apiVersion: 'v1',
@@ -136,7 +136,7 @@ export function statefulSet(role: Role, shape: SetShape): StatefulSet {
       replicas,
       serviceName,
       podManagementPolicy: 'Parallel',
-      // The operator replaces pods itself, because it knows which one may be down.
+      // The operator replaces pods itself, because it knows which pod may be down.
       updateStrategy: { type: 'OnDelete' },
       persistentVolumeClaimRetentionPolicy: shape.retention ?? role.spec.storage.retention,
       selector: { matchLabels: selectorOf(role.owner) },

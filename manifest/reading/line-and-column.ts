@@ -52,7 +52,7 @@ function memberOf(
   return pair && { value: pair.value, keyStart: startOf(pair.key) };
 }
 
-/** Kept, because each key of a large block may have a problem. */
+/** Cached, because each key of a large block may have a problem. */
 const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
 
 function pairsOf(block: YAMLMap): ReadonlyMap<string, Pair> {

@@ -200,7 +200,7 @@ function unresolved(file: string, components: readonly ComponentManifest[]): Man
   });
 }
 
-/** By the kind that they refer to. */
+/** The references of a component, by the kind that they refer to. */
 function referencesOf({
   kind,
   spec,

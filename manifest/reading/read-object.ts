@@ -80,7 +80,7 @@ export function readKind<Name extends KindName>(
 
 /** Problems of the components, each with its path in the RocketMQCluster. */
 function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[] {
-  // The cluster refuses the fields from which this one follows.
+  // This field is derived from fields that are already refused on the cluster.
   const derived = runner !== 'operator' && issuerNames(cluster).length > 0 && ISSUER_KEYS.path;
   return childrenOf(cluster).flatMap(({ kind, manifest, placeOf }) => {
     const read = readKind(kind, manifest, runner);
@@ -107,7 +107,7 @@ function written(raw: unknown): unknown {
 }
 
 function unusable(problems: readonly Problem[]): Unusable {
-  // Invalid fields are reported first, unimplemented ones only when there are no others.
+  // Invalid fields are reported first; unimplemented fields only if no field is invalid.
   const wrong = problems.filter(({ isUnimplemented }) => isUnimplemented !== true);
   const reported = wrong.length > 0 ? wrong : problems;
   return {

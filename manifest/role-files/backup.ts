@@ -6,7 +6,7 @@ import type { Properties } from './key-table.ts';
 
 const RESTORE_KEY = /^restore[A-Z]/;
 
-/** `id` keeps these backups apart from those of other clusters with the same name. */
+/** `id` keeps these backups apart from the backups of other clusters with the same name. */
 export function backupProperties({ backup }: BackupSpecs, id: string): Properties {
   if (backup === undefined) return {};
   return given({
@@ -20,7 +20,7 @@ export function backupProperties({ backup }: BackupSpecs, id: string): Propertie
   });
 }
 
-/** For the group with this index, until its first broker has started. */
+/** The options of the group with this index, until its first broker has started. */
 export function restoreProperties(spec: BrokerSetSpec, index: number): Properties {
   const { restore, retire } = spec;
   if (restore === undefined) return {};

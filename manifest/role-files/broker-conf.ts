@@ -12,11 +12,11 @@ import { telemetryProperties } from './telemetry.ts';
 interface GroupFacts {
   readonly group: string;
   readonly nameServers: readonly string[];
-  /** host:port of each; none if the group has no controllers. */
+  /** host:port of each controller; empty if the group has no controllers. */
   readonly controllers?: readonly string[];
-  /** How long its controllers are to wait for a heartbeat. */
+  /** How long the controllers should wait for a heartbeat. */
   readonly heartbeatMs?: number | undefined;
-  /** The zones of its brokers by their ids, as far as they are known. */
+  /** The known zones of the group's brokers, by broker id. */
   readonly zones?: readonly (readonly [id: number, zone: string])[];
   /** `Open` by default. */
   readonly access?: WriteAccess | undefined;
@@ -130,7 +130,7 @@ function dledgerOf({ metadata, spec }: BrokerSet, group: string): Record<string,
     dLegerPeers: peers.join(';'),
     // The file must be valid by itself. Each pod gets its own id as an argument.
     dLegerSelfId: peerId(0),
-    // Only shown: the operator reads from it how many brokers a send needs.
+    // For information only: the operator reads from this key how many brokers a send needs.
     minInSyncReplicas: String(inSyncReplicas(spec)),
   };
 }
@@ -144,7 +144,7 @@ function zonesOf({ readFrom }: BrokerSetSpec, zones: GroupFacts['zones'] = []) {
 /** The defaults of brokers. */
 const HEARTBEAT = { timeoutMs: 1200, intervalMs: 250 };
 
-/** Brokers tell their controllers how long to wait. They send at least four heartbeats in that time. */
+/** Brokers tell their controllers how long to wait, and send at least four heartbeats in that time. */
 function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs) {
   const isGiven =
     'controllerHeartBeatTimeoutMills' in config || 'brokerHeartbeatInterval' in config;

@@ -11,7 +11,7 @@ const USES = { backup: 'backup', restore: 'restore', tiering: 'tier' } as const;
 
 type Use = (typeof USES)[BucketField];
 
-/** The spec of the pods. */
+/** Returns the spec with the volumes and the startup probe that the buckets need. */
 export function withBuckets(spec: BrokerSetSpec): BrokerSetSpec {
   const { pod, probes, restore } = spec;
   const volumes = BUCKET_FIELDS.flatMap((field) => {
@@ -32,7 +32,7 @@ export function withBuckets(spec: BrokerSetSpec): BrokerSetSpec {
   };
 }
 
-/** Brokers serve while a Secret of a bucket is missing, so those are optional. */
+/** These volumes are optional, because brokers serve while the Secret of a bucket is missing. */
 function secretVolumes(use: Use, s3: S3Spec) {
   const secrets = given({ [`${use}-keys`]: s3.secretName, [`${use}-ca`]: s3.caSecretName });
   return Object.entries(secrets).map(([name, secretName]) => ({

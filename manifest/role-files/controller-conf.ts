@@ -5,7 +5,7 @@ import { DATA_FOLDER } from './role-file.ts';
 import { securityProperties } from './security.ts';
 import { metricProperties } from './telemetry.ts';
 
-/** `addresses` are those of all controllers, by their ordinals. */
+/** `addresses` holds the address of every controller, by ordinal. */
 export function controllerProperties(
   { metadata, spec }: Controller,
   addresses: readonly string[],

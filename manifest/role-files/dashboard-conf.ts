@@ -32,7 +32,7 @@ export function callerSecurity({ metadata, spec }: RocketMQCluster): SecuritySpe
   };
 }
 
-/** How it reaches the cluster, and what it may change there. */
+/** How the dashboard reaches the cluster, and what it may change there. */
 export function dashboardProperties(
   spec: DashboardSpec & SecuritySpec,
   nameServers: readonly string[],
@@ -71,7 +71,7 @@ export function loginProperties(spec: DashboardSpec): Properties {
   return Object.fromEntries(all.filter((one): one is [string, string] => one[1] !== undefined));
 }
 
-/** Undefined if browsers reach it only by its Service. */
+/** Undefined if browsers reach the dashboard only by its Service. */
 export function publicUrlOf({ publicUrl, ingress, route }: DashboardSpec): string | undefined {
   const entry = ingress ?? route;
   if (publicUrl !== undefined || entry === undefined) return publicUrl;

@@ -28,7 +28,7 @@ export interface KeyTable {
  */
 const NO_HOST: Host = { name: 'pod', address: '127.0.0.1', homeFolder: '/', environment: {} };
 
-/** These have no effect, so their conflict with other keys must not hold back the whole file. */
+/** These keys have no effect, so their conflict with other keys must not hold back the whole file. */
 const OLD_ACL = /^(?:aclEnable|enableACL)(?= is )/;
 
 export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {

@@ -31,7 +31,7 @@ export const ISSUERS_FILE = 'issuers.json';
 
 export type SecretVolume = keyof typeof SECRET_FOLDERS;
 
-/** The Secrets that its pods mount. */
+/** The Secrets that the component's pods mount. */
 export function secretsOf({
   tls,
   brokerTls,
@@ -89,7 +89,7 @@ export function listenerProperties({ mode, clientAuth, clientCaSecretName }: Tls
   };
 }
 
-/** A server always has a certificate to show, so that the others may begin to ask for it. */
+/** A server always has a certificate to show, so that other servers may begin to ask for one. */
 export function callProperties({ mode, serverName }: BrokerTlsSpec, folder: string): Properties {
   return {
     useTLS: 'true',

@@ -1,4 +1,4 @@
-/** The options that follow from `telemetry`. Those in `config` win, so that it can refine them. */
+/** The options that follow from `telemetry`. Options in `config` win, so they can refine these. */
 import type { TelemetrySpec } from '../fields/telemetry.ts';
 import type { Properties } from './key-table.ts';
 import { SECRET_FOLDERS } from './security.ts';

@@ -8,15 +8,15 @@ import type { Properties } from './key-table.ts';
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 
 export interface GroupTier {
-  /** Keeps its objects apart from those of other groups with the same name. */
+  /** Keeps the group's objects apart from the objects of other groups with the same name. */
   readonly id: string;
-  /** Whether its messages in the bucket are deleted, whatever the spec says. */
+  /** Whether the group's messages in the bucket are deleted, whatever the spec says. */
   readonly isDiscarded: boolean;
-  /** Whether all of its brokers run with tiered storage. Only then the volumes keep less. */
+  /** Whether all brokers of the group run with tiered storage. Only then do the volumes keep less. */
   readonly isRunning: boolean;
 }
 
-/** They replace those of `brokerProperties`. */
+/** These properties override the ones from `brokerProperties`. */
 export function tierProperties(spec: BrokerSetSpec, group: GroupTier): Properties {
   const { config, retentionHours, tiering } = spec;
   if (tiering === undefined) return {};

@@ -50,7 +50,7 @@ function problemsOf(detail: Detail, root: TSchema, manifest: unknown): Problem[]
   }
   // Repeats errors that the keywords above report in detail.
   if (detail.keyword === 'boolean') return [];
-  // The refused key itself: reported above, by name.
+  // This error is about a refused key, which was reported above by its name.
   if (detail.schemaPath.endsWith('/propertyNames')) return [];
   const value = at(manifest, steps);
   return [{ path, message: `${show(value)} is not right: ${expected(detail, schema)}` }];

@@ -6,7 +6,7 @@
 /** Levels of objects and lists; a pod template, the deepest usual one, has about fifteen. */
 export const LEVELS_MAX = 64;
 
-/** Not recursive, because recursive functions rely on it. */
+/** Not recursive itself, because this check protects the recursive functions. */
 export function isTooDeep(value: unknown): boolean {
   let level: readonly unknown[] = [value];
   for (let depth = 0; depth <= LEVELS_MAX; depth++) {

@@ -62,7 +62,7 @@ export function unimplementedFields(
     });
 }
 
-/** By the only runner that has it. */
+/** The wording of the refusal, by the only runner that has implemented the field. */
 const POSSIBLE = {
   nowhere: 'possible here',
   operator: 'possible with `gantry up`',

@@ -72,6 +72,6 @@ export interface UnimplementedField {
   readonly remedy: string;
   /** The values that work already; only the default, if left out. */
   readonly works?: readonly unknown[];
-  /** The only runner that has implemented it; none, if left out. */
+  /** The only runner that has implemented the field; absent if no runner has. */
   readonly onlyIn?: 'operator';
 }

@@ -1,4 +1,4 @@
-/** The status of a `Controller`, and that of a `Proxy`. */
+/** The status of a `Controller` and of a `Proxy`. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap } from '../schema/scalars.ts';

@@ -76,7 +76,7 @@ export const volumeFloor = () =>
     }),
   );
 
-/** Of workloads whose pods come from one StatefulSet. */
+/** The status fields of workloads whose pods come from one StatefulSet. */
 export const serverFields = {
   updateRevision: text('Revision that all pods are to have.'),
   renderedBy: renderedBy(),

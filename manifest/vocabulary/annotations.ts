@@ -3,7 +3,7 @@
 interface AnnotationRow {
   /** The full name of the annotation. */
   readonly name: `gantrymq.io/${string}`;
-  /** Who sets it: a person, on our kinds, or the operator, on rendered objects. */
+  /** Who sets the annotation: a person (on our kinds) or the operator (on rendered objects). */
   readonly by: 'person' | 'operator';
   readonly doc: string;
 }

@@ -7,7 +7,7 @@
 
 interface ConditionRow {
   readonly doc: string;
-  /** Whether its facts come from polling servers. Kubernetes reports all other facts at once. */
+  /** Whether the facts come from polling servers. Kubernetes reports all other facts at once. */
   readonly isAsked: boolean;
   readonly reasons: Readonly<Record<string, string>>;
 }

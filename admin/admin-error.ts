@@ -1,6 +1,6 @@
 /**
  * An operation that the state of the cluster does not allow. The message states the facts only. The
- * caller adds advice in its own terms, such as an option or a link, and finds it by the code.
+ * caller uses the error's code to add its own advice, such as an option or a link.
  *
  * Operations also throw the errors of the client: `Failure`, `RemoteRefusal` and `NetworkError`.
  */
@@ -51,7 +51,7 @@ export interface AdminErrorOptions extends ErrorOptions {
 export class AdminError extends Error {
   override readonly name = 'AdminError';
   readonly code: AdminErrorCode;
-  /** What advice may need to name; see the code. */
+  /** The names that advice may mention. Their meaning depends on `code`. */
   readonly names: readonly string[];
 
   constructor(code: AdminErrorCode, message: string, options?: AdminErrorOptions) {

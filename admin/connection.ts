@@ -1,11 +1,11 @@
 /**
- * The clients that operations use to reach one cluster. Operations that read or change the cluster
- * take a connection as their first argument. It caches no answers, so it may stay open and serve
- * many operations at once. Its messages have their bodies as they are stored: see `withPlainBody`.
+ * The clients that operations use to reach one cluster. Operations that read or change the cluster take
+ * a connection as their first argument. A connection caches no answers, so it may stay open and serve
+ * many operations at once. It returns bodies as they are stored: see `withPlainBody`.
  *
- * An operation that destroys or moves something has two steps: `preview…` changes nothing and
- * returns plain data, and `apply…` takes that data. A preview may hold addresses that `apply…`
- * connects to, so a server must keep its previews itself and never accept one from a user.
+ * An operation that destroys or moves something has two steps: `preview…` changes nothing and returns
+ * plain data, and `apply…` takes that data. A preview may hold addresses that `apply…` connects to, so
+ * a server must keep its previews itself and never accept one from a user.
  */
 import {
   Admin,
@@ -38,7 +38,7 @@ export interface Connection {
   readonly admin: Admin;
   /** Reads and changes one broker, given its address. */
   readonly direct: DirectAdmin;
-  /** The same on other connections, for calls that carry messages or wait for clients. */
+  /** Like `direct`, on separate connections, for calls that carry messages or wait for clients. */
   readonly inspector: DirectAdmin;
   readonly search: MessageSearch;
   /** Reads whole tables of one server, on connections that short calls do not share. */

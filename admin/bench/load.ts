@@ -15,9 +15,9 @@ export interface Load extends BrokerSelection {
   readonly count: number;
   /** At least `STAMP_BYTES`. */
   readonly bodyBytes: number;
-  /** Sends that are under way at most. */
+  /** The most sends that may be under way at once. */
   readonly inFlight: number;
-  /** As many as possible if absent. */
+  /** If absent, messages are sent as fast as possible. */
   readonly perSecond?: number | undefined;
 }
 
@@ -101,7 +101,7 @@ async function sendAndRead(run: Run): Promise<LoadResult> {
   return { ...sends, received: deliveries.count, delivery: deliveries.percentiles };
 }
 
-/** Ends early once as many sends have failed as may be under way: the rest would only time out too. */
+/** Ends early after `inFlight` failed sends, because further sends would only time out too. */
 async function sendAll({
   connection,
   load,
@@ -135,7 +135,7 @@ async function sendAll({
       started++;
       const earlyMs = (dueMs ?? 0) - clock.monotonicMs();
       if (earlyMs > 0) await sleep(clock, earlyMs, signal).catch(() => undefined);
-      // A send that is late because others were slow counts from the time it was due.
+      // A send that is late because earlier sends were slow counts from the time it was due.
       await send(body, earlyMs > 0 ? clock.monotonicMs() : (dueMs ?? clock.monotonicMs()));
     }
   };

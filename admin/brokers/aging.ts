@@ -1,7 +1,7 @@
-/** The age by which a broker expires a message. It can be less than the time since it was stored. */
+/** The age by which a broker expires a message. It can be less than the time since the store time. */
 
 export interface Aging {
-  /** Stops of the group and jumps of its clock, in which no message has aged. */
+  /** The times in which messages did not age: stops of the group, and jumps of its clock. */
   readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
   /** `retentionStartsAt`, or 0. It does not apply to topics with a retention of their own. */
   readonly startMs: number;
@@ -13,7 +13,7 @@ interface Waiting {
   readonly hasOwnRetention: boolean;
 }
 
-/** From the runtime information. Undefined if all time counts, as in RocketMQ. */
+/** Reads a broker's runtime information. Returns undefined if all time counts, as in RocketMQ. */
 export function findAging(info: ReadonlyMap<string, string> | undefined): Aging | undefined {
   const pairs = (info?.get('retentionPauses') ?? '').matchAll(/(\d{1,15}):(\d{1,15})/g);
   const pauses = Array.from(pairs, ([, from, to]) => ({ fromMs: Number(from), toMs: Number(to) }));

@@ -3,13 +3,13 @@ import { Failure, RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { BrokerProcess } from './selection.ts';
 
-/** A broker group about which an answer says nothing. */
+/** A broker group that is missing from a result. */
 export interface Gap {
   readonly brokerName: string;
   readonly error: string;
 }
 
-/** Gives the outcome of a call, or why it has none. It rejects only because of a bug. */
+/** Returns the outcome of a call, or why the call has none. Rejects only because of a bug. */
 export type Attempt = <T>(call: Promise<T>) => Promise<Outcome<T>>;
 
 export type Outcome<T> =
@@ -56,7 +56,7 @@ export async function askMasters<T>(
 
 function failed(error: unknown): { readonly error: Error } {
   if (error instanceof NetworkError || error instanceof RemoteRefusal) return { error };
-  // The answer cannot be read. It may come from any member of a group.
+  // The answer cannot be read. Any member of a consumer group may have written it.
   if (error instanceof Failure) return { error };
   throw error;
 }

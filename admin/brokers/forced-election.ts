@@ -1,4 +1,4 @@
-/** An election by a person's order, in a group that has lost the brokers with all its messages. */
+/** An election that a person orders, in a group that has lost the brokers with all its messages. */
 import { type ElectionLoss, lossOfElection } from '../../client/mod.ts';
 import type { ForcedElection } from '../../protocol/bodies/mod.ts';
 import type { Connection } from '../connection.ts';

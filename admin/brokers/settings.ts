@@ -21,7 +21,7 @@ export interface ChangedBroker extends Omit<BrokerProcess, 'cluster'> {
   readonly changes: readonly SettingChange[];
 }
 
-/** The settings named in `keys`, or all if it is empty. Throws for a key that no broker has. */
+/** The settings named in `keys`, or all if `keys` is empty. Throws for a key that no broker has. */
 export async function readBrokerSettings(
   connection: Connection,
   keys: readonly string[],
@@ -40,7 +40,7 @@ export async function readBrokerSettings(
   throw new AdminError('UnknownSetting', `No broker here has a setting ${unknown.join(', ')}`);
 }
 
-/** Changes the selected brokers one after another, and yields each when it is done. */
+/** Changes the selected brokers one after another, and yields a result for each broker. */
 export async function* changeBrokerSettings(
   connection: Connection,
   settings: Readonly<Record<string, string>>,

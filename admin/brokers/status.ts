@@ -17,7 +17,7 @@ export interface BrokerSummary extends BrokerProcess, BrokerFigures {
 }
 
 export interface BrokerFigures {
-  /** Its own release, not that of its protocol. Earlier releases of Gantry do not tell it. */
+  /** The broker's release, not its protocol version. Earlier releases of Gantry do not report it. */
   readonly version: string | null;
   readonly inPerSecond: number | null;
   readonly outPerSecond: number | null;
@@ -119,7 +119,7 @@ async function replicationOf(
   }
 }
 
-/** Brokers list the rate of the last ten seconds first, then those of longer periods. */
+/** Brokers list the rate of the last ten seconds first, then the rates of longer periods. */
 function currentRate(rates: string | undefined): number | null {
   return numberOrNull(rates?.trim().split(' ')[0]);
 }

@@ -8,7 +8,7 @@ export const UPLOAD_OVERDUE_MS = 15 * 60_000;
 export interface TierFacts {
   /** Files of the log that have objects in the bucket. */
   readonly files: number;
-  /** Those that are still read from the folder of another cluster. */
+  /** The files that are still read from the folder of another cluster. */
   readonly borrowedFiles: number;
   readonly storedBytes: number;
   /** The part of the log that is not uploaded, including the open file. */
@@ -20,11 +20,11 @@ export interface TierFacts {
   readonly requests: number;
   readonly cacheHits: number;
   readonly cacheMisses: number;
-  /** Why its last attempt failed. */
+  /** Why the last attempt failed. */
   readonly failure: string | null;
 }
 
-/** From its runtime info. Undefined if it does not use tiered storage. */
+/** Reads a broker's runtime info. Returns undefined if the broker does not use tiered storage. */
 export function findTierFacts(
   info: ReadonlyMap<string, string> | undefined,
 ): TierFacts | undefined {
@@ -44,7 +44,7 @@ export function findTierFacts(
   };
 }
 
-/** From its settings: how long it serves the messages of a topic without `retention.hours`. */
+/** How long a broker with these settings serves the messages of a topic without `retention.hours`. */
 export function retentionMsOf(settings: ReadonlyMap<string, string>): number | null {
   const onDisk = Number(settings.get('fileReservedTime'));
   const inBucket = settings.get('tierEndpoint') ? Number(settings.get('tierRetentionHours')) : 0;

@@ -11,7 +11,7 @@ import { requireGroup } from '../groups/configs.ts';
 import { originOf, resendIdOf } from '../messages/origin.ts';
 import { requireMessages } from '../messages/search.ts';
 
-/** The queues that hold dead letters of the group. Throws if there are none and no such group. */
+/** The queues with the group's dead letters. Throws if there are none and the group is unknown. */
 export async function readDeadLetterQueues(
   masters: Masters,
   group: string,

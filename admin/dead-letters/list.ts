@@ -34,7 +34,7 @@ export interface DeadLetter {
 export interface DeadLetterList {
   /** Sorted by store time. */
   readonly letters: readonly DeadLetter[];
-  /** All dead letters of the group. */
+  /** The number of all dead letters of the group. */
   readonly total: number;
 }
 

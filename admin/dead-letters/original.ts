@@ -1,7 +1,7 @@
 /**
- * Checks that a dead letter came from the topic that it names. A resend writes there with the rights
- * of an administrator, and the name may be from a client: a consumer can send anything to its retry
- * topic, and RocketMQ and earlier versions keep what a producer has set.
+ * Checks that a dead letter came from the topic that it names. A resend writes to that topic with an
+ * administrator's rights, and a client may have chosen the name: a consumer can send anything to its
+ * retry topic, and RocketMQ and earlier versions keep what a producer has set.
  */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {

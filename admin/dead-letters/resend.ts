@@ -40,10 +40,10 @@ export type DeadLetterSelection = ({ readonly ids: readonly string[] } | DeadLet
 };
 
 export interface DeadLetterFilter {
-  /** When the messages became dead letters. */
+  /** The range of time in which the messages became dead letters. */
   readonly from?: Date | undefined;
   readonly to?: Date | undefined;
-  /** Their original topic. */
+  /** The original topic of the letters. */
   readonly topic?: string | undefined;
 }
 
@@ -55,7 +55,7 @@ export interface ResendPreview {
   /** The letters that were selected by a filter. They are read during the resend. */
   readonly ranges: readonly QueueRange[];
   readonly topic: string | undefined;
-  /** The topics that the letters name, sorted. The resend writes to no other. */
+  /** The topics that the letters name, sorted. The resend writes to no other topic. */
   readonly topics: readonly string[];
   readonly trustedOrigin?: string | undefined;
   readonly masters: readonly BrokerProcess[];
@@ -69,7 +69,7 @@ interface QueueRange {
 
 export type ResendResult = { readonly messageId: string; readonly topic: string } & (
   | { readonly outcome: 'sent'; readonly copy: SendResult }
-  /** It was resent before. */
+  /** The letter was resent before. */
   | { readonly outcome: 'skipped' }
   | { readonly outcome: 'refused'; readonly reason: string }
 );
@@ -183,7 +183,7 @@ async function* readLetters(
 interface Sender {
   readonly masters: Masters;
   readonly producer: Producer;
-  /** How many copies were sent so far; spreads them over the queues. */
+  /** How many copies were sent so far. Used to spread the copies over the queues. */
   readonly sent: number;
   /** The results of `originalKeyOf` for the letters that were sent or skipped. */
   readonly originals: Set<string>;

@@ -20,15 +20,15 @@ export interface DelayedQuery {
   readonly count: number;
   /** Only messages for this topic. */
   readonly topic?: string | undefined;
-  /** Only messages for the topics that it accepts. */
+  /** Only messages for the topics that this function accepts. */
   readonly accepts?: ((topic: string) => boolean) | undefined;
-  /** Reads only so many of the messages that are due first in each delay level. All if absent. */
+  /** Reads at most this many messages of each delay level, the earliest due first. All if absent. */
   readonly levelReadsMax?: number | undefined;
-  /** Reads only so many of the newest records of each timer topic. All if absent; 0 leaves timers out. */
+  /** Reads at most this many of the newest records of each timer topic. All if absent; none if 0. */
   readonly timerReadsMax?: number | undefined;
 }
 
-/** Both are null for timer messages. */
+/** Both fields are null for timer messages. */
 interface DelayLevel {
   readonly level: number | null;
   /** The delay of the level, such as `10s`. */
@@ -63,7 +63,7 @@ interface Scan {
   readonly nowMs: number;
 }
 
-/** Waiting timer messages that are held in memory at most. Delivered ones do not count. */
+/** The most waiting timer messages that are held in memory. Delivered messages do not count. */
 const MESSAGES_MAX = 50_000;
 const TIMER: DelayLevel = { level: null, delay: null };
 

@@ -16,9 +16,9 @@ export interface DelayedCount extends Omit<DelayQueue, 'first'> {
 export interface DelayedList {
   /** Sorted by due time. */
   readonly messages: readonly DelayedMessage[];
-  /** The delayed messages of all topics, even if the query names one. */
+  /** The number of delayed messages in all topics, even if the query names a topic. */
   readonly total: number;
-  /** Whether reading stopped at a limit, so that there may be others. */
+  /** Whether reading stopped at a limit, so that there may be more messages. */
   readonly isCut: boolean;
 }
 

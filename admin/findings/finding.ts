@@ -69,7 +69,7 @@ function showFact(name: string, value: string | number): string {
   return name.endsWith('PerSecond') ? `${count}/s` : count;
 }
 
-/** Takes the largest unit of which there are at least two. */
+/** Uses the largest unit that fits into the value at least twice. */
 function inUnits(value: number, units: readonly (readonly [string, number])[], smallest: string) {
   const [unit, size] = units.find(([, one]) => value >= 2 * one) ?? [smallest, 1];
   return `${Math.round(value / size)} ${unit}`;

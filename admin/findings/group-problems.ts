@@ -12,7 +12,7 @@ import { type ProblemKind, problemTexts } from './problem-texts.ts';
 
 const HOUR_MS = 3_600_000;
 const NAMED_MAX = 5;
-/** A finding wakes nobody, so it comes earlier than the alert GantryConsumerLag. */
+/** A finding wakes nobody, so its limit is lower than that of the alert GantryConsumerLag. */
 const LAG_MS_MAX = 60_000;
 /** A message is about to expire after this share of its retention. */
 const EXPIRING_RATIO = 0.9;
@@ -64,7 +64,7 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
   return findings;
 }
 
-/** How long a group's messages stay. Null if its oldest may be in a compacted topic, and stay. */
+/** How long a group's messages stay. Null if its oldest message may be in a compacted topic. */
 function retentions(topology: Topology, tables: Tables): (row: GroupRow) => number | null {
   const usualMs = shortestRetentionMs(topology);
   const special = tables.topics.filter((it) => it.isCompacted || it.retentionHours);
@@ -72,7 +72,7 @@ function retentions(topology: Topology, tables: Tables): (row: GroupRow) => numb
   return ({ topics }) => {
     if (!topics.some((topic) => hours.has(topic))) return usualMs;
     if (topics.some((topic) => hours.has(topic) && hours.get(topic) === undefined)) return null;
-    // Its age may be that of the topic that keeps messages longest.
+    // The oldest message may be in the topic that keeps messages longest.
     return Math.max(...topics.map((it) => (hours.get(it) ?? 0) * HOUR_MS || (usualMs ?? 0)));
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The problems that a survey can show. Among those of one severity, earlier rows are listed first,
- * so a cause comes before its effects. The texts hold on Kubernetes and on plain machines.
+ * The problems that a survey can show. Within one severity, earlier rows are listed first, so a cause
+ * comes before its effects. The texts hold on Kubernetes and on plain machines.
  */
 import type { FindingRow } from './finding.ts';
 

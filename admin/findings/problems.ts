@@ -17,11 +17,11 @@ const KINDS = Object.keys(problemTexts);
 
 export interface Survey {
   readonly topology: Topology;
-  /** Without them, only the servers are judged. */
+  /** Without tables, only the servers are judged. */
   readonly tables?: Tables | null | undefined;
 }
 
-/** The worst comes first. There are fewer than 80, however large the cluster is. */
+/** The worst finding comes first. There are fewer than 80, however large the cluster is. */
 export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>[] {
   const ofServers = [
     ...findServerProblems(topology, tables?.gaps ?? []),
@@ -37,7 +37,7 @@ export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>
   return findings.toSorted(byUrgency);
 }
 
-/** Those of topics and groups alone. */
+/** Only the problems of topics and groups. */
 export function findTableProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
   if (isStandby(topology)) return [];
   return [...findTopicProblems(tables), ...findGroupProblems(topology, tables)].toSorted(byUrgency);

@@ -67,7 +67,7 @@ function controllerProblems({ controllers }: Topology): Problem[] {
 function versionProblems({ brokerGroups }: Topology): Problem[] {
   const names = brokerGroups.flatMap(({ replicas }) =>
     replicas.flatMap(({ implementation, startTimestamp, version }) => {
-      // Earlier releases of Gantry tell their start, but no version.
+      // Earlier releases of Gantry report their start time, but no version.
       if (version === null) return implementation === 'gantry' && startTimestamp ? 'Gantry' : [];
       const number = version.replace(/^V/, '').replaceAll('_', '.');
       return `${implementation === 'gantry' ? 'Gantry' : 'RocketMQ'} ${number}`;
@@ -154,7 +154,7 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
     recent.filter(
       (it) => it.kind === kind && it.isRecorded === isRecorded && it.formerMasterId !== null,
     ).length;
-  // An inferred election may have been a hand-over, unless a reading saw the loss.
+  // An inferred election may have been a hand-over, unless a reading saw the loss of the master.
   const inferred = count('elected', false);
   const losses = count('elected', true) + Math.min(inferred, count('masterLost', false));
   const planned = count('handedOver', true) + count('forcedElection', true);

@@ -17,8 +17,8 @@ export function canaryAttributesOf(rule: CanaryRule): Record<string, string> {
 }
 
 /**
- * The changes that remove the attributes of a canary among `names`. A group without any gets no
- * changes, because a broker that does not know these attributes also refuses their removal.
+ * The changes that remove the canary attributes among `names`. A group without such attributes gets no
+ * changes, because a broker that does not know them also refuses their removal.
  */
 export function canaryRemovalOf(names: Iterable<string>): Record<string, undefined> {
   const known: readonly string[] = Object.values(ATTRIBUTES);

@@ -16,7 +16,7 @@ type ByVersion = Readonly<Record<ConsumerVersion, number>>;
 
 export interface CanaryOnMaster {
   readonly brokerName: string;
-  /** From the attributes, which a broker may have without knowing them. */
+  /** Read from the group's attributes, which a broker may store without understanding them. */
   readonly rule: CanaryRule | undefined;
   /** Undefined if the broker does not support canaries. */
   readonly state: CanaryState | undefined;
@@ -40,7 +40,7 @@ export interface Canary {
 
 export interface CanaryTopic {
   readonly topic: string;
-  /** Each master has its own phase. If they differ, it is the first of them in `PHASES`. */
+  /** Each master has its own phase. If the phases differ, this is the earliest in `PHASES`. */
   readonly phase: CanaryPhase;
   /**
    * The messages from the offset of each version to the end of the queues. They include messages of
@@ -53,10 +53,10 @@ export interface CanaryQueue extends CanaryTopic, MessageQueue {
   readonly offsets: ByVersion;
 }
 
-/** A phase in which a canary is missing comes first. */
+/** The phases in which the canary is missing come first. */
 const PHASES: readonly CanaryPhase[] = ['waiting', 'handedBack', 'running', 'ending'];
 
-/** For a group without a rule, a broker that refuses the question has nothing to tell. */
+/** If the group has no rule, a refusal only means that the broker has nothing to tell. */
 export async function readCanaryOn(
   { inspector }: Connection,
   { address, brokerName }: BrokerProcess,
@@ -108,7 +108,7 @@ export function dividedQueues(canary: Canary | undefined): Map<string, CanaryQue
   return new Map(queues.map((queue) => [showQueue(queue), queue]));
 }
 
-/** The same queues for each version, with the lag of that version. */
+/** The same queues for each version, with that version's lag. */
 export function queuesByVersion<Queue extends MessageQueue & { readonly lag: number }>(
   canary: Canary | undefined,
   queues: readonly Queue[],

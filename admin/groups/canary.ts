@@ -32,7 +32,7 @@ export interface CanaryPreview extends ClusterSelection {
   readonly attributes: Readonly<Record<string, string | undefined>>;
 }
 
-/** Throws if any master would refuse the rule. The rule replaces that of a running canary. */
+/** Throws if any master would refuse the rule. The new rule replaces the rule of a running canary. */
 export async function previewCanaryStart(
   connection: Connection,
   group: string,

@@ -36,13 +36,13 @@ export interface GroupChange extends ClusterSelection {
   readonly order?: boolean | undefined;
   readonly retries?: number | undefined;
   readonly retryQueues?: number | undefined;
-  /** The percentage of its pops that follow the priorities. */
+  /** The percentage of the group's pops that follow the priorities. */
   readonly priorityFactor?: number | undefined;
-  /** The parent topic whose lite topics it consumes; empty for none. */
+  /** The parent topic whose lite topics the group consumes; empty for none. */
   readonly liteParent?: string | undefined;
-  /** A member that subscribes to a lite topic takes it from the others. */
+  /** A member that subscribes to a lite topic takes it from the other members. */
   readonly exclusive?: boolean | undefined;
-  /** Its members share all lite topics of the parent. */
+  /** The members share all lite topics of the parent. */
   readonly wildcard?: boolean | undefined;
   /** An undefined value removes the attribute. */
   readonly attributes?: Readonly<Record<string, string | undefined>> | undefined;
@@ -78,7 +78,7 @@ export async function createGroup(
   throw new AdminError('GroupExists', message, { names: [group] });
 }
 
-/** Updates the group on every master. A master without the group gets a copy from another one. */
+/** Updates the group on every master. A master without the group gets a copy from another master. */
 export async function updateGroup(
   connection: Connection,
   group: string,
@@ -117,7 +117,7 @@ export async function applyGroupDeletion(
   const existing = await admin.topics();
   for (const topic of topics.filter((one) => existing.includes(one))) {
     await admin.deleteTopic(topic, cluster, addresses).catch((error: unknown) => {
-      // Brokers with access rules have deleted such a topic with the offsets that made it the group's.
+      // Brokers with access rules have already deleted such a topic, with the group's offsets in it.
       const isGone = topic.startsWith(popRetryTopicV1(group, ''));
       const isForbidden =
         error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION;
@@ -126,7 +126,7 @@ export async function applyGroupDeletion(
   }
 }
 
-/** Groups such as `a` and `a_b` may share a retry topic. That one is left out. */
+/** Groups such as `a` and `a_b` may share a retry topic. A shared topic is left out. */
 async function ownRetryTopics(masters: Masters, group: string): Promise<string[]> {
   const progress = await masters.askAll(({ address }) =>
     masters.inspector.groups.progress(address, group),
@@ -143,7 +143,7 @@ async function ownRetryTopics(masters: Masters, group: string): Promise<string[]
   const own: string[] = [];
   for (const retry of new Set([retryTopic(group), ...ofPop])) {
     const readers = await readersOf(retry);
-    // A subscription alone makes no owner.
+    // A subscription alone does not make a group an owner.
     const withOffsets = queues.some(({ topic }) => topic === retry) ? [group] : [];
     const users = [...readers, ...groupsOfRetries(retry, withOffsets)];
     if (users.every((user) => user === group)) own.push(retry);

@@ -24,12 +24,12 @@ export interface GroupSettings {
   readonly order: boolean;
   readonly retries: number;
   readonly retryQueues: number;
-  /** These four are absent unless the group has their attributes. See `GroupChange`. */
+  /** These four fields are absent unless the group has their attributes. See `GroupChange`. */
   readonly priorityFactor?: number;
   readonly liteParent?: string;
   readonly exclusive?: boolean;
   readonly wildcard?: boolean;
-  /** All its attributes; absent if it has none. */
+  /** All attributes of the group; absent if it has none. */
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
@@ -42,7 +42,7 @@ export async function readGroups(masters: Masters): Promise<Map<string, GroupOnM
   return Map.groupBy(all.flat(), ({ config }) => config.groupName);
 }
 
-/** One entry for every master, also for those that do not have the group. */
+/** One entry for every master, even for masters that do not have the group. */
 export async function readGroup(masters: Masters, group: string): Promise<GroupOnMaster[]> {
   requireGroupName(group);
   return masters.askAll(async (master) => {
@@ -99,7 +99,7 @@ export function settingsOf(
 }
 
 function attributeSettingsOf(config: GroupConfig): Partial<GroupSettings> {
-  // After a change, it still names those that were removed.
+  // After a change, the config still names the attributes that were removed.
   const attributes = [...config.attributes].filter(([name]) => !name.startsWith('-'));
   const liteParent = groupAttribute(config, 'lite.bind.topic');
   return {

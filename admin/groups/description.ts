@@ -22,7 +22,7 @@ export interface GroupDescription extends GroupLag {
   readonly settings: readonly GroupSettings[];
   readonly members: readonly GroupMember[];
   readonly topics: readonly TopicLag[];
-  /** Only of a group that consumes lite topics. `lag` includes it. */
+  /** Present only if the group consumes lite topics. `lag` includes this lag. */
   readonly lite?: GroupLiteLag;
 }
 
@@ -58,7 +58,7 @@ export async function listGroups(connection: Connection): Promise<GroupSummary[]
   return groups;
 }
 
-/** On each master that has the group. */
+/** The settings on each master that has the group. */
 export async function readGroupSettings(
   connection: Connection,
   group: string,

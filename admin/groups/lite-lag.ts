@@ -1,4 +1,4 @@
-/** The lag of a group in its lite topics. It has no offsets in their parent topic. */
+/** The lag of a group in its lite topics. The group has no offsets in their parent topic. */
 import {
   type ByBroker,
   type LiteLag,
@@ -34,7 +34,7 @@ export async function readProgress(
   if (lite === undefined || (topic ?? lite.parentTopic) !== lite.parentTopic) {
     return readGroupLag(connection, group, { topic });
   }
-  // Asked for the parent by name, brokers would count all of its messages as lag.
+  // If asked about the parent topic by name, brokers would count all its messages as lag.
   const all = await readGroupLag(connection, group);
   const queues = all.queues.filter((queue) => queue.topic === (topic ?? queue.topic));
   return { ...all, lag: sumLag(queues) + lite.lag, queues, lite };

@@ -38,17 +38,17 @@ export interface MembersReport {
   readonly group: string;
   /** Sorted by client id. */
   readonly members: readonly MemberReport[];
-  /** A queue that a member of a canary has appears a second time, with the lag of the canary. */
+  /** A queue that a canary member consumes appears a second time, with the lag of the canary. */
   readonly queues: readonly QueueAssignment[];
 }
 
 export interface MemberReport extends GroupMember {
-  /** How many queues it has. This and the next three are null if it gave no report. */
+  /** The member's number of queues. This field and the next three are null if it gave no report. */
   readonly queues: number | null;
   readonly lag: number | null;
   readonly startTimestamp: number | null;
   readonly isHanging: boolean | null;
-  /** Its successes and failures by topic; empty if it does not count them. */
+  /** The member's successes and failures by topic; empty if it does not count them. */
   readonly work: readonly TopicConsumeStats[];
   readonly stacks: string | null;
   /** Why the member or its broker refused to report; null if it reported or did not answer. */
@@ -103,7 +103,7 @@ export async function describeMembers(
   return { group, members: answers.map((answer) => reportOf(answer, queues)), queues };
 }
 
-/** The members and subscriptions of a group, from each master to which it is connected. */
+/** The members and subscriptions of a group, from each master to which the group is connected. */
 export async function readConnections(
   masters: Masters,
   group: string,
@@ -132,7 +132,7 @@ export function withHandlersFirst(stacks: string, group: string): string {
   return threads.toSorted((left, right) => rankOf(left) - rankOf(right)).join('');
 }
 
-/** Asks nothing about a group without a rule. */
+/** Makes no request for a group without a canary rule. */
 async function findCanary(
   masters: Masters,
   onMasters: readonly GroupOnMaster[],

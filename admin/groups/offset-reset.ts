@@ -1,6 +1,6 @@
 /**
- * Resets the offsets of a group in a topic, to repeat or to skip messages. Connected members
- * continue from the new offsets with their next pull; others do so when they join.
+ * Resets the offsets of a group in a topic, to repeat or to skip messages. Connected members continue
+ * from the new offsets with their next pull; other members do so when they join.
  */
 import {
   type MessageQueue,
@@ -97,8 +97,8 @@ export async function applyOffsetReset(
 }
 
 /**
- * Sets where a group starts in the queues that it has not consumed yet. It never moves an existing
- * offset, because other members would repeat or miss messages: if one differs, nothing is changed.
+ * Sets where a group starts in the queues that it has not consumed yet. Never moves an existing offset,
+ * because other members would repeat or miss messages: if an offset differs, nothing is changed.
  */
 export async function setStartOffsets(
   connection: Connection,
@@ -134,7 +134,7 @@ async function requireServerSideReset(masters: Masters): Promise<void> {
   throw new AdminError('ClientSideReset', `Cannot reset on ${names}: clients do it there`);
 }
 
-/** By queue. Java brokers do not tell them. */
+/** The POP states by queue. Java brokers do not report them. */
 async function readPopStates(masters: Masters, group: string): Promise<Map<string, PopQueueState>> {
   const found = await masters.askAll(async ({ address, brokerName }) => {
     const { queues = [] } = (await masters.inspector.groups.findPopState(address, group)) ?? {};

@@ -18,7 +18,7 @@ export async function groupsOfTopic(
   return [...new Set([...others, ...committed])].filter((group) => !isOwnGroup(group)).toSorted();
 }
 
-/** The groups of its topic, and those that consume the topic's lite topics. */
+/** The groups of the message's topic, and the groups that consume that topic's lite topics. */
 export async function groupsOfMessage(
   connection: Connection,
   master: BrokerProcess,

@@ -6,7 +6,7 @@ import type { OffsetRange } from '../../client/mod.ts';
 
 const GROWTH = 4;
 
-/** The last `count` messages of the range, in order. `read` gives the first ones of a range. */
+/** The last `count` messages of the range, in order. `read` returns the first messages of a range. */
 export async function readBackwards<T extends { readonly queueOffset: number }>(
   { from: start, to: end, count }: Required<OffsetRange>,
   read: (range: OffsetRange) => Promise<readonly T[]>,
@@ -17,7 +17,7 @@ export async function readBackwards<T extends { readonly queueOffset: number }>(
     const from = Math.max(start, to - width);
     const all = await read({ from, to, count: count + 1 });
     const some = all.filter(({ queueOffset }) => queueOffset >= from);
-    // With more than `count`, the last ones of the stretch may not have been read.
+    // With more than `count` messages, the end of the stretch may not have been read.
     if (some.length > count) width = Math.floor((to - from) / 2);
     else [found, to, width] = [[...some, ...found], from, width * GROWTH];
   }

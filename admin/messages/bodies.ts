@@ -5,7 +5,7 @@ import type { Connection } from '../connection.ts';
 
 const ADDED_MIB_MAX = 256;
 
-/** The result may have 64 MiB: a server takes what it needs from it before it asks for the next. */
+/** The result may have 64 MiB, so a server must finish with one body before it asks for the next. */
 export async function withPlainBody(
   { runtime }: Pick<Connection, 'runtime'>,
   message: ReceivedMessage,
@@ -17,7 +17,7 @@ export async function withPlainBody(
   return body instanceof Error ? { ...rest, bodyError: body.message } : { ...rest, body };
 }
 
-/** For a command that prints all of them. Throws a `Failure` if they would fill the memory. */
+/** For a command that prints all bodies. Throws a `Failure` if they would fill the memory. */
 export async function withPlainBodies(
   connection: Pick<Connection, 'runtime'>,
   messages: readonly ReceivedMessage[],

@@ -10,7 +10,7 @@ import type { Connection } from '../connection.ts';
 
 export interface ConsumeNowRequest {
   readonly group: string;
-  /** The member with the lowest client id if absent. */
+  /** If absent, the member with the lowest client id. */
   readonly clientId?: string | undefined;
   readonly message: ReceivedMessage;
 }

@@ -1,6 +1,6 @@
 /**
- * Receives the messages of a topic as they arrive. Without a group it only reads, and changes nothing
- * on the brokers. With a group it consumes as a member, so the other members do not receive these
+ * Receives the messages of a topic as they arrive. Without a group, this only reads and changes nothing
+ * on the brokers. With a group, it consumes as a member, so the other members do not receive these
  * messages; exactly the messages that the listener has received are committed.
  */
 import { Consumer, Reader, type ReceivedMessage, type StartFrom } from '../../client/mod.ts';
@@ -16,7 +16,7 @@ export interface ConsumeRequest {
   readonly group?: string | undefined;
   /** `TagA || TagB` */
   readonly tag?: string | undefined;
-  /** The first message if absent. Refused for a group that already has other offsets. */
+  /** By default the first message. Refused for a group that already has other offsets. */
   readonly from?: StartFrom | undefined;
   /** Ends after this many messages. */
   readonly count?: number | undefined;
@@ -29,7 +29,7 @@ export interface ConsumeListener {
   readonly onMessage: (message: ReceivedMessage) => void;
   /** Called when the client has started. */
   readonly onStart?: () => void;
-  /** Receives errors after which the client retries: each once, until the next message arrives. */
+  /** Receives errors after which the client retries. Each is reported once until a message arrives. */
   readonly onError?: (error: Error) => void;
 }
 

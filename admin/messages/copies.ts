@@ -1,4 +1,4 @@
-/** Finds the copies that brokers store of a message: all have its id. */
+/** Finds the copies that brokers store of a message. All copies have the message's id. */
 import { hash } from 'node:crypto';
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
@@ -16,9 +16,9 @@ import type { Connection } from '../connection.ts';
 import { withPlainBody } from './bodies.ts';
 import { byStoreTime } from './list.ts';
 
-/** A broker answers a search with the newest hits, and stops before the one that exceeds this. */
+/** A broker answers a search with the newest hits, and stops before it would exceed these limits. */
 const ANSWER_MAX = { messages: 32, bytes: 8 * 2 ** 20 };
-/** With the default `maxMessageSize`, and what a record has beside its body. */
+/** The default `maxMessageSize`, plus the parts of a record besides its body. */
 const RECORD_BYTES_MAX = 4 * 2 ** 20 + 2 ** 16;
 /** The topics in which a broker keeps a message before it reaches its own topic. */
 export const HOLDING_TOPICS = new Set([
@@ -39,7 +39,7 @@ export interface SearchedCluster {
 export interface Copies {
   /** Sorted by store time. */
   readonly all: readonly ReceivedMessage[];
-  /** Whether a broker may have more. */
+  /** Whether a broker may have more copies. */
   readonly isCut: boolean;
 }
 
@@ -63,7 +63,7 @@ export function requireMasterOf(
   throw new AdminError('NoMaster', `Broker ${brokerName} has no master now`);
 }
 
-/** The topic that a copy is in, or waits for. */
+/** The topic that a copy is in, or that it will be delivered to. */
 export function targetOf({ properties, topic }: ReceivedMessage): string {
   return HOLDING_TOPICS.has(topic) ? (properties.get(PROPERTY.REAL_TOPIC) ?? topic) : topic;
 }
@@ -125,7 +125,7 @@ export async function readWaitingCopies(
 }
 
 /**
- * The messages of a batch are stored with one id, so the id alone does not show whose copy it is. A
+ * All messages of a batch have the same id, so the id alone does not identify the original of a copy. A
  * consumer that sends a message back may compress it in another way.
  */
 export async function selectSameContent(

@@ -1,7 +1,7 @@
 /**
  * The state of a message in one group, derived from what the brokers store. If the group failed to
- * consume it, there are copies among the group's retries or dead letters. A Java client may send them
- * to any broker. Only if a complete search finds none does the group's position count as success.
+ * consume it, there are copies among the group's retries or dead letters. A Java client may send these
+ * to any broker. The group's position counts as success only if a complete search finds no copy.
  */
 import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
@@ -45,8 +45,8 @@ export type Delivery =
     }
   | { readonly state: 'dead letter'; readonly failures: number; readonly failedTimestamp: number }
   /**
-   * The group consumes in broadcast mode, so only its members know their offsets. Or it has passed the
-   * message, and the search for failures is incomplete.
+   * The group consumes in broadcast mode, so only its members know their offsets. Or the group has
+   * passed the message, and the search for failures is incomplete.
    */
   | { readonly state: 'not known'; readonly isSearchIncomplete?: true };
 
@@ -61,9 +61,9 @@ export interface MessageInGroup {
 
 /** The copies that failures in one group have left, each list sorted by store time. */
 export interface FailureCopies {
-  /** Stored at a failure, to wait for the retry. POP groups have none. */
+  /** The copies that were stored at a failure, to wait for the retry. POP groups have none. */
   readonly delayed: readonly ReceivedMessage[];
-  /** Stored when a retry was due. */
+  /** The copies that were stored when a retry was due. */
   readonly retried: readonly ReceivedMessage[];
   readonly dead: readonly ReceivedMessage[];
   /** False if a broker is silent, or has more copies with the message's id than it returns. */
@@ -81,7 +81,7 @@ export async function readDelivery(
     readFailureCopies(connection, tracked),
   ]);
   if (members?.messageModel === 'BROADCASTING') return { delivery: { state: 'not known' }, copies };
-  // An unfinished earlier message holds the offset back, even if this one has already failed.
+  // An unfinished earlier message holds the offset back, even if this message has already failed.
   const afterFailure = await findDeliveryAfterFailure(connection, tracked, copies);
   const delivery = afterFailure ?? deliveryAt(position, members, message);
   if (delivery.state !== 'consumed' || copies.isComplete) return { delivery, copies };
@@ -93,7 +93,7 @@ interface Position {
   readonly messagesBefore: number;
 }
 
-/** The offset of a POP group passes a message when it is delivered, so its POP state comes first. */
+/** A POP group's offset passes a message at its delivery, so the POP state is checked first. */
 async function readPosition(
   { direct, inspector }: Connection,
   { group, master: { address } }: MessageInGroup,

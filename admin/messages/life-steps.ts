@@ -36,7 +36,7 @@ export interface LifeStep {
   readonly durationMs: number | null;
   /** The number of the delivery or transaction check, from 1. */
   readonly attempt: number | null;
-  /** False if it is inferred: an offset shows that a group passed a message, but not when or why. */
+  /** False for an inferred step: an offset shows that a group passed a message, but not when or why. */
   readonly isRecorded: boolean;
 }
 
@@ -46,9 +46,9 @@ export interface TracedRecord {
 }
 
 export interface BeforeGroups {
-  /** Any copy: all have the same birth. */
+  /** Any copy of the message: all copies have the same birth time and host. */
   readonly message: ReceivedMessage;
-  /** The copies in which it waited for its transaction or its time, sorted by store time. */
+  /** The copies in which the message waited for its transaction or its time, by store time. */
   readonly held: readonly ReceivedMessage[];
   /** The message in its topic, or what is known if it is not there. */
   readonly outcome: ReceivedMessage | 'waiting' | 'rolledBack' | 'recalled' | 'unknown';
@@ -58,7 +58,7 @@ export interface InGroup {
   readonly group: string;
   readonly delivery: Delivery;
   readonly copies: FailureCopies;
-  /** The copies that resending its dead letters made. */
+  /** The copies that were made by resending the message's dead letters. */
   readonly resent: readonly ReceivedMessage[];
 }
 
@@ -160,7 +160,7 @@ function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
   ].filter(({ attempt }) => (attempt ?? 0) <= attemptsMax);
 }
 
-/** Of several sources for the same step, the first counts. Members of a broadcast differ by host. */
+/** If several sources report a step, the first counts. Members of a broadcast differ by host. */
 function distinct(steps: readonly LifeStep[]): LifeStep[] {
   return [...Map.groupBy(steps, ({ kind, attempt }) => `${kind} ${attempt}`).values()].flatMap(
     (same) => same.filter((step, at) => at === 0 || isTraced(step)),

@@ -154,7 +154,7 @@ function possibleOrigins(message: ReceivedMessage): string[] {
   return named === undefined || isRetryTopic(named) ? endings : [named];
 }
 
-/** A trace is an extra: its topic may be missing, forbidden, or on a broker that is down. */
+/** A trace is optional: its topic may be missing, forbidden, or on a broker that is down. */
 async function readTrace(
   { connection, message }: MessageAtMaster,
   traceTopic: string,
@@ -194,7 +194,7 @@ async function readOutcome(
   const { messageId, properties, storeTimestamp, topic } = message;
   if (topic === SCHEDULE_TOPIC) return isRetryTopic(targetOf(message)) ? 'unknown' : 'waiting';
   if (topic === TIMER_TOPIC) {
-    // After its time, it may have been recalled.
+    // A message that is missing after its due time may have been recalled.
     const dueTimestamp = Number(properties.get(PROPERTY.TIMER_OUT_MS) ?? storeTimestamp) + 2000;
     return dueTimestamp > connection.runtime.clock.wallMs() ? 'waiting' : 'unknown';
   }
@@ -208,7 +208,7 @@ async function readOutcome(
     return 'waiting';
   }
   const isGivenUp = givenUp.all.some((copy) => targetOf(copy) === target);
-  // If the index lacks the half message, it would lack a committed one too.
+  // If the index lacks the half message, it would lack the committed message too.
   return open.isCut || isGivenUp || halves.length === 0 ? 'unknown' : 'rolledBack';
 }
 

@@ -16,7 +16,7 @@ export interface MessageRange {
   readonly topic: string;
   /** All queues if absent. */
   readonly queue?: QueueSelection | undefined;
-  /** Where the list starts. If absent, it holds the newest messages before `to`. */
+  /** Where the list starts. If absent, the list has the newest messages before `to`. */
   readonly from?: QueuePosition | undefined;
   readonly to?: StartFrom | undefined;
   readonly count: number;
@@ -27,7 +27,7 @@ export interface MessageList {
   readonly messages: readonly ReceivedMessage[];
   /** Whether the range has newer messages than these. */
   readonly hasMore: boolean;
-  /** All messages of the selected queues, also those outside the range. */
+  /** The number of all messages in the selected queues, even outside the range. */
   readonly total: number;
 }
 

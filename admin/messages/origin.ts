@@ -1,4 +1,4 @@
-/** What a dead letter says about the message that it was. Pure. */
+/** What a dead letter says about its original message. Pure. */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { deadLetterTopic, PROPERTY, popRetryTopic, popRetryTopicV1 } from '../../protocol/mod.ts';
 

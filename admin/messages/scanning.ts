@@ -21,7 +21,7 @@ import { readBackwards } from './backwards.ts';
 import { withPlainBody } from './bodies.ts';
 
 const BUDGET = { messages: 20_000, bytes: 64 * 2 ** 20, ms: 1000 };
-/** One read of a queue takes so many messages, or fewer if they are large. */
+/** One read of a queue takes this many messages, or fewer if they are large. */
 const READ = { messages: 32, bytes: 256 * 2 ** 10 };
 const QUEUES_AT_ONCE = 4;
 
@@ -34,14 +34,14 @@ export interface MessageFilter {
   readonly sql?: string | undefined;
 }
 
-/** Offsets by `brokerName:queueId`. Forwards it is the next message, backwards the one after it. */
+/** Offsets by `brokerName:queueId`: of the next message, or one higher when reading backwards. */
 type Positions = ReadonlyMap<string, number>;
 
 export interface MessageScan extends MessageFilter {
   readonly queues: readonly QueueStatus[];
   readonly isForwards: boolean;
   readonly fromTimestamp?: number | undefined;
-  /** Not included. */
+  /** The end of the range, exclusive. */
   readonly toTimestamp?: number | undefined;
   readonly positions: Positions;
   readonly count: number;
@@ -54,25 +54,25 @@ export interface ScanResult<T> {
   readonly positions: Positions;
   readonly hasMore: boolean;
   readonly scanned: number;
-  /** Why brokers have refused to read some queues, for example because these are only for writing. */
+  /** Why brokers refused to read some queues, for example because the queues are write-only. */
   readonly refusals: readonly string[];
 }
 
 interface Entry<T> {
   readonly queueOffset: number;
   readonly timestamp: number;
-  /** Undefined if the filter has rejected it. */
+  /** Undefined if the filter has rejected the message. */
   readonly kept: T | undefined;
 }
 
 interface Lane<T> {
   readonly queue: QueueStatus;
-  /** Up to here its messages have been taken. */
+  /** The messages before this position have been taken. */
   position: number;
-  /** Up to here they have been read. */
+  /** The messages before this position have been read. */
   readPosition: number;
   readCount: number;
-  /** Read and not yet taken; the next one is the last. */
+  /** The messages that were read and not yet taken; the next one is at the end of the array. */
   entries: Entry<T>[];
 }
 
@@ -88,8 +88,8 @@ export async function scanMessages<T>(
 }
 
 /**
- * All selected messages, one queue after the other, so that it holds only a few. Throws at once if
- * the filter is malformed.
+ * Yields all selected messages, one queue after another, and holds only a few in memory. Throws at once
+ * if the filter is malformed.
  */
 export function readAllMessages(
   masters: Masters,
@@ -222,7 +222,7 @@ class Scanner<T> {
     return { kept, bytes: message.body.length };
   }
 
-  /** The lane whose message comes next; undefined if none has one in the range of time. */
+  /** The lane whose message comes next; undefined if no lane has a message in the range of time. */
   #findNext(): Lane<T> | undefined {
     const { isForwards, fromTimestamp = -Infinity, toTimestamp = Infinity } = this.#scan;
     let best: Lane<T> | undefined;

@@ -31,7 +31,7 @@ export function findMessagesByKey(
   return search.findByKey(query);
 }
 
-/** The newest first. Pages that hold no message are skipped. */
+/** The newest message comes first. Pages that hold no message are skipped. */
 export async function findMessagePage(
   { search }: Connection,
   query: PageQuery,

@@ -6,7 +6,7 @@ import { type QueueSelection, requireQueue } from '../topics/queues.ts';
 export interface SendRequest {
   readonly message: OutgoingMessage;
   readonly count: number;
-  /** The producer chooses if absent. */
+  /** If absent, the producer chooses the queue. */
   readonly queue?: QueueSelection | undefined;
 }
 

@@ -10,7 +10,7 @@ import type { Connection } from '../connection.ts';
 import { isTopicMissing } from '../topics/description.ts';
 import { withPlainBody } from './bodies.ts';
 
-/** The most that a broker returns for one key. */
+/** The most messages that a broker returns for one key. */
 const MESSAGES_MAX = 64;
 /** The default `maxMessageSize`. A trace that inflates to more is left out. */
 const BODY_BYTES_MAX = 4 * 2 ** 20;

@@ -1,6 +1,6 @@
 /**
- * The producers that brokers know: those that send heartbeats. A gRPC producer does so, through its
- * proxy, only for transactional topics, and its group is then the name of the topic.
+ * The producers that brokers know from their heartbeats. A gRPC producer sends heartbeats, through its
+ * proxy, only for transactional topics; its group is then the name of the topic.
  *
  * Brokers do not know the topics of a producer. For one topic, the addresses in its newest messages
  * show who sends to it, also for producers without heartbeats.
@@ -34,12 +34,12 @@ export interface ProducerList {
 export interface ProducerSummary {
   readonly group: string;
   readonly clientId: string;
-  /** The `host:port` of its connection to the first of `brokerNames`. */
+  /** The `host:port` of the producer's connection to the first of `brokerNames`. */
   readonly address: string;
   readonly language: string;
   readonly version: number;
   readonly brokerNames: readonly string[];
-  /** Its last heartbeat. */
+  /** The time of the producer's last heartbeat. */
   readonly lastSeenTimestamp: number | null;
 }
 
@@ -93,7 +93,7 @@ async function readSenders(
     .toSorted((left, right) => right.lastUpdateTimestamp - left.lastUpdateTimestamp)
     .slice(0, SAMPLE.queues);
   const senders: RecentSender[] = [];
-  // One queue at a time, because the bodies come along.
+  // One queue at a time, because the answers include the bodies.
   for (const queue of queues) {
     const from = Math.max(queue.offsetMin, queue.offsetMax - SAMPLE.messages);
     for await (const it of inspector.messages(address, queue, { from, to: queue.offsetMax })) {

@@ -18,14 +18,14 @@ interface Copy extends LostTail {
 /** What one group has lost in one disaster. */
 export interface Loss extends Copy {
   readonly brokerName: string;
-  /** Further copies, which have nothing that this one lacks. */
+  /** Further copies, which have nothing that this copy lacks. */
   readonly others: Omit<Copy, 'summary'>[];
 }
 
 export interface ResendReport {
   /** Numbers of messages by `ResendOutcome`. */
   readonly counts: Record<string, number>;
-  /** Why it is still kept. */
+  /** Why the lost messages are still kept. */
   readonly problems: readonly string[];
 }
 
@@ -69,7 +69,7 @@ export async function* readLostMessages(
   }
 }
 
-/** Then removes its copies, unless there are problems. */
+/** Resends the lost messages, and then removes their copies unless there are problems. */
 export async function resendLoss(connection: Connection, loss: Loss): Promise<ResendReport> {
   if (loss.summary.hasRecalls) await resendPages(connection, loss, true);
   const { counts, problems } = await resendPages(connection, loss, false);
@@ -80,7 +80,7 @@ export async function resendLoss(connection: Connection, loss: Loss): Promise<Re
   return { counts, problems };
 }
 
-/** The longest copy goes last: a shorter one may lack a recall or a rollback. */
+/** The longest copy is removed last: a shorter copy may lack a recall or a rollback. */
 export async function discardLoss({ direct }: Connection, loss: Loss): Promise<void> {
   for (const copy of [...loss.others, loss]) await direct.site.discardTail(copy.address, copy);
 }
@@ -107,7 +107,7 @@ async function readCopies({ direct, onProgress, runtime }: Connection, address: 
   }
 }
 
-/** Of one disaster, the copy that knows most comes first. */
+/** Among the copies of one disaster, the most complete copy comes first. */
 function compareCopies(one: Copy, other: Copy): number {
   return (
     generationOf(one.epoch) - generationOf(other.epoch) ||

@@ -19,16 +19,16 @@ export interface SiteGroup {
   readonly brokerName: string;
   /** `waiting`: the primary takes no messages. `single`: the group has no second site. */
   readonly role: 'primary' | 'standby' | 'waiting' | 'single' | 'unknown';
-  /** Absent for the last two roles. */
+  /** Absent for the roles `single` and `unknown`. */
   readonly elected?: SiteStatus & { readonly address: string; readonly generation: number };
   /** The standby has all that was acknowledged before this time. */
   readonly completeUntilMs?: number | undefined;
   readonly behindBytes?: number | undefined;
-  /** The most that one broker of this site keeps: see `readLosses`. */
+  /** The highest number of lost messages on one broker of this site: see `readLosses`. */
   readonly lostMessages?: number;
   /** Why the standby could not take over now without loss. */
   readonly obstacles: readonly string[];
-  /** What clients may notice after it has. */
+  /** What clients may notice after the standby has taken over. */
   readonly differences?: readonly string[];
 }
 
@@ -52,7 +52,7 @@ export async function readGroupAddresses(connection: SiteConnection) {
   const lists = knownBrokers
     ? [knownBrokers()]
     : await answersOf(nameServers.map((one) => direct.clusterInfo(one, LIMITS)));
-  // This reports why no name server answers.
+  // This call throws an error that says why no name server answers.
   if (lists.length === 0 && connection.admin) lists.push(await connection.admin.clusterInfo());
   const routes = lists.flatMap(({ brokers }) => [...brokers.values()]);
   if (routes.length === 0) throw new AdminError('NotFound', 'The name servers know no broker');

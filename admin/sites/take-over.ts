@@ -35,7 +35,7 @@ export async function previewPromotion(connection: SiteConnection): Promise<Site
   return groups;
 }
 
-/** A group without an elected broker does not hold the others up, but makes this fail in the end. */
+/** A group without an elected broker delays no other group, but makes this call fail in the end. */
 export async function applyPromotion(connection: SiteConnection, preview: readonly SiteGroup[]) {
   const { site } = connection.direct;
   const shown = new Map(preview.map((group) => [group.brokerName, group]));
@@ -55,7 +55,7 @@ export async function applyPromotion(connection: SiteConnection, preview: readon
   requireNone('promote all groups', await readPassiveGroups(connection));
 }
 
-/** While a person decides, the site may elect a broker that has less, or change its role. */
+/** While a person decides, the site may elect a broker with a shorter log, or change its role. */
 function isCovered(now: SiteGroup, shown: SiteGroup): boolean {
   if (now.role !== shown.role || now.elected?.generation !== shown.elected?.generation) {
     return false;

@@ -1,6 +1,6 @@
 /**
  * Describes one broker group from the answers of its brokers. Controllers or a DLedger master say who
- * the master is and who is in sync; without their answer, the routes and the brokers themselves do.
+ * the master is and who is in sync. Without their answer, the routes and the brokers are used.
  */
 import { findStandbyLagMs, type SiteStatus, siteStateOf } from '../../protocol/bodies/mod.ts';
 import { findAging } from '../brokers/aging.ts';
@@ -31,7 +31,7 @@ const UNLISTED = {
 interface Roles {
   readonly mode: BrokerGroup['mode'];
   readonly master: WatchedBroker | undefined;
-  /** Undefined if it is not known. */
+  /** Undefined if it is not known which brokers are in sync. */
   readonly inSync: ReadonlySet<WatchedBroker> | undefined;
 }
 
@@ -62,7 +62,7 @@ export function describeGroup(
   };
 }
 
-/** Without `members`, a master that has left the routes stays the master until another one comes. */
+/** Without `members`, a master that has left the routes stays the master until a new one appears. */
 export function findMaster(
   brokers: readonly WatchedBroker[],
   members?: Members,
@@ -145,8 +145,8 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
 }
 
 /**
- * The brokers of a DLedger group that nobody lists: RocketMQ's do not tell of each other. Only their
- * election addresses are known, so they cannot be asked.
+ * The brokers of a DLedger group that nobody lists, since RocketMQ's brokers do not report each other.
+ * Only their election addresses are known, so they cannot be asked.
  */
 function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
   const ids = brokers.map(({ settings }) => settings.last?.dledgerId);
@@ -157,7 +157,7 @@ function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
     .map(([id, address]) => ({ id, address, ...UNLISTED }));
 }
 
-/** Without the timer messages in which the broker notes what POP consumers hold. */
+/** Leaves out the timer messages in which the broker notes what POP consumers hold. */
 function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | null {
   const part = (key: string): number => Number(info?.get(key) ?? 0);
   const onWheel = Number(info?.get('timerCongestNum'));
@@ -168,7 +168,7 @@ function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | 
 function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {
   if (broker.error !== null) return 'no answer';
   if (isMaster && isStandingBy(broker.site)) return 'standby';
-  // A broker that was just elected is a replica until it has heard of it.
+  // A broker that was just elected is a replica until it has heard of its election.
   if (!isMaster || broker.replication.value?.isMaster === false) return 'replica';
   // RocketMQ reports here whether its delivery services run, which says nothing about sends.
   const isActive =
@@ -191,7 +191,7 @@ function lossesTolerated(
   if (settings === undefined) return null;
   const answering = replicas.filter(({ error }) => error === null);
   if (settings.mode === 'dledger') {
-    // Every acknowledged message is on a majority, and the silent brokers may be among them.
+    // Every acknowledged message is on a majority, which may include the silent brokers.
     const missing = Math.max(0, settings.dledgerPeers.size - answering.length);
     const inSync = answering.filter(({ isInSync }) => isInSync === true).length;
     return Math.max(0, Math.max(settings.copies - missing, Math.min(settings.copies, inSync)) - 1);

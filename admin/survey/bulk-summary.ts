@@ -163,7 +163,7 @@ async function readGroups(
   });
 }
 
-/** Asks about the first items. Those whose call fails are left out. */
+/** Asks about the first items only. Items whose call fails are left out. */
 async function askSome<T, Answer>(
   items: readonly T[],
   ask: (item: T) => Promise<Answer>,

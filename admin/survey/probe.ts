@@ -1,7 +1,7 @@
 /**
  * One question that is put to one server again and again. At most one call is under way, so a frozen
- * server does not collect requests. While a call is late, the answer before it stays valid for a
- * moment, so a server that is briefly slow is not reported as silent.
+ * server does not collect requests. While a call is late, the previous answer stays valid for a moment,
+ * so a server that is briefly slow is not reported as silent.
  */
 import { Failure, NetworkError, RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, TlsError } from '../../runtime/mod.ts';
@@ -82,7 +82,7 @@ export class Probe<T> {
   }
 }
 
-/** Asks a probe, if its answer is older than `validMs`. Without that, in every reading. */
+/** Asks a probe if its answer is older than `validMs`; without `validMs`, in every reading. */
 export type Ask = (probe: Probe<unknown>, validMs?: number) => void;
 
 /** Throws the error again if it is a bug. */
@@ -122,5 +122,5 @@ export async function askAround(
   }
 }
 
-/** While one server is slow, the answers of the others are looked at this often. */
+/** While one server is slow, the answers of the other servers are checked at this interval. */
 const EXPLORE_MS = 50;

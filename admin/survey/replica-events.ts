@@ -28,7 +28,7 @@ interface Known {
   /** The readings in a row without a working master. */
   readingsWithout: number;
   isLossTold: boolean;
-  /** Whether no broker was named as the master, not even a silent one. */
+  /** Whether no broker was named as the master, not even a silent broker. */
   isVacant: boolean;
   replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
 }
@@ -102,7 +102,7 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
   return [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }];
 }
 
-/** For a group without a master. During a hand-over the former one answers, briefly as a replica. */
+/** For a group without a master. During a hand-over, the former master still answers, as a replica. */
 function isLost({ replicas }: BrokerGroup, { master, readingsWithout }: Known): boolean {
   const former = replicas.find(({ id }) => id === master?.id);
   return former?.state !== 'replica' || readingsWithout >= HAND_OVER_READINGS_MAX;

@@ -1,6 +1,6 @@
 /**
- * Reads a whole cluster, once or again and again. It remembers servers between readings, so that one
- * that has left the routes is still shown. Silent servers never make it reject: the results name them.
+ * Reads a whole cluster, once or repeatedly. Servers are remembered between readings, so a server that
+ * has left the routes is still shown. Silent servers cause no error: the results name them.
  */
 import type { Connection } from '../connection.ts';
 import type { Tables } from './tables.ts';
@@ -11,7 +11,7 @@ import { TopologyReader } from './topology-reader.ts';
 const WAIT_MS = 600;
 
 export interface SurveyorOptions {
-  /** host:port. They are used while no broker tells its controllers. */
+  /** host:port of controllers, for use while no broker reports its controllers. */
   readonly controllers?: readonly string[] | undefined;
   /** How long a reading of the topology waits for slow servers. Raise it for a single reading. */
   readonly waitMs?: number | undefined;

@@ -14,7 +14,7 @@ const NONE: readonly string[] = [];
 type Figure = number | null;
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
 
-/** What one broker tells. The entries are those of its summary, but any figure may be unknown. */
+/** What one broker reports: the entries of its summary, in which any figure may be unknown. */
 export interface Page {
   readonly topics: readonly TopicEntry[];
   readonly groups: readonly GroupEntry[];
@@ -47,7 +47,7 @@ export class TableSums {
   readonly #topics = new Map<string, Mutable<TopicRow>>();
   readonly #groups = new Map<string, Mutable<GroupRow>>();
   readonly #retryOwners = new Map<string, readonly string[]>();
-  /** The brokers that have told of each group. */
+  /** The brokers that have reported each group. */
   readonly #brokersOfGroups = new Map<string, readonly string[]>();
   /** For each topic, the brokers that may have messages of it. */
   readonly #holders = new Map<string, readonly string[]>();
@@ -154,7 +154,7 @@ export class TableSums {
     const isSame =
       topics.length === row.topics.length && topics.every((t, i) => t === row.topics[i]);
     if (!isSame) row.topics = [...new Set([...row.topics, ...topics])];
-    // A member is connected to every master of its topics, so one count that is known is enough.
+    // A member is connected to every master of its topics, so one known count is enough.
     row.members = largest(row.members, members) ?? (row.members || members || null);
     row.isEnabled &&= isEnabled === 1;
     row.lag = sum(row.lag, lag);

@@ -1,6 +1,6 @@
 /**
- * Reads the topics and groups of all masters. Gantry's brokers send a summary. For others it is built
- * from bulk requests, which cost a large broker much more, so that result is reused for a while.
+ * Reads the topics and groups of all masters. Gantry's brokers send a summary. For other brokers it is
+ * built from bulk requests, which cost a large broker much more, so it is reused for a while.
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
@@ -99,7 +99,7 @@ export class TablesReader {
     return page;
   }
 
-  /** Another process may be of another version. */
+  /** After a restart or a change of master, the broker may run another version. */
   #findBulk(brokerName: string, master: Replica): BulkSummary | undefined {
     const bulk = this.#bulk.get(brokerName);
     const isSame =

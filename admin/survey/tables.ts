@@ -28,12 +28,12 @@ export interface TopicRow extends TopicSummary, Cleanup {
   readonly queues: number;
   /** Queues that producers write and consumers do not read. */
   readonly unreadQueues: number;
-  /** Stored messages. Of a compacted topic, also those that were replaced. */
+  /** Stored messages. For a compacted topic, this includes the replaced messages. */
   readonly messages: number | null;
   readonly inPerSecond: number | null;
   /** Without the reads of tools. */
   readonly outPerSecond: number | null;
-  /** The groups that subscribe to it or have offsets in it. */
+  /** The groups that subscribe to the topic or have offsets in it. */
   readonly groups: readonly string[];
 }
 
@@ -43,11 +43,11 @@ export interface GroupRow {
   readonly topics: readonly string[];
   readonly members: number | null;
   readonly isEnabled: boolean;
-  /** Messages that it has not consumed, including retries. */
+  /** Messages that the group has not consumed, including retries. */
   readonly lag: number | null;
-  /** Age of the oldest of them; 0 if there is none. */
+  /** The age of the oldest unconsumed message; 0 if there is none. */
   readonly lagMs: number | null;
-  /** Messages that arrive in its topics. */
+  /** Messages that arrive in the group's topics. */
   readonly inPerSecond: number | null;
   readonly outPerSecond: number | null;
   readonly deadLetters: number | null;

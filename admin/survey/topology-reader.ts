@@ -1,8 +1,8 @@
 /**
  * Finds and watches all servers of a cluster. Name servers name the brokers, the brokers' settings name
- * the controllers, and these name the brokers that have left the routes.
+ * the controllers, and the controllers name the brokers that have left the routes.
  *
- * The routes may name a group's address in place of its master. That address is no broker.
+ * The routes may name a group address in place of the master. A group address is not a broker.
  *
  * A broker is remembered after it has left the routes. It is forgotten when it is silent and another
  * has taken its id, when its controllers have removed it, or after `FORGET_MS` without a sign of it.
@@ -17,7 +17,7 @@ import { WatchedBroker } from './watched-broker.ts';
 import { type Members, WatchedControllers } from './watched-controllers.ts';
 
 const FORGET_MS = 7 * 86_400_000;
-/** A broker that took no more messages before it went was probably removed on purpose. */
+/** A broker that was closed for writing before it vanished was probably removed on purpose. */
 const FORGET_CLOSED_MS = 60_000;
 
 export class TopologyReader {
@@ -102,7 +102,7 @@ export class TopologyReader {
     return settings.value?.ownAddress;
   }
 
-  /** If no name server answers, the last routes stay. If they disagree, the first one is right. */
+  /** If no name server answers, the last routes stay. If name servers disagree, the first wins. */
   #noteRoutes(ask: Ask): void {
     const answers = [...this.#nameServers.values()].flatMap(({ value }) => value ?? []);
     if (answers.length === 0) return;
@@ -133,7 +133,7 @@ export class TopologyReader {
 
   #noteMembers(cluster: string, brokerName: string, members: Members | undefined): void {
     if (members === undefined) return;
-    // A broker that has lost its store has a second id at the same address. The living one comes last.
+    // A broker that has lost its store has a second id at the same address. The live id comes last.
     const all = [...members.notInSyncReplicas, ...members.inSyncReplicas].toSorted(
       (left, right) =>
         Number(left.alive === true) - Number(right.alive === true) ||
@@ -196,13 +196,13 @@ function isRemoved(
   if (members === undefined) {
     return isSilent && brokers.some((other) => other.isInRoutes && idOf(other) === idOf(broker));
   }
-  // A DLedger broker that answers may be one that has since registered under another host name.
+  // A DLedger broker that answers may since have registered under another host name.
   const listed = [...members.inSyncReplicas, ...members.notInSyncReplicas];
   const isListed = listed.some(({ brokerAddress }) => brokerAddress === broker.address);
   return !isListed && (isSilent || broker.settings.last?.mode === 'dledger');
 }
 
-/** The master of a Gantry DLedger group lists its brokers. While there is none, any broker does. */
+/** The master of a Gantry DLedger group lists its brokers. Without a master, any broker does. */
 function findDledgerInformant(brokers: readonly WatchedBroker[]): WatchedBroker | undefined {
   const able = brokers.filter(
     ({ error, implementation, settings }) =>

@@ -21,7 +21,7 @@ export interface Topology {
 export interface Server {
   /** host:port */
   readonly address: string;
-  /** Why it did not answer. */
+  /** Why the server did not answer. */
   readonly error: string | null;
 }
 
@@ -40,13 +40,13 @@ export interface BrokerGroup {
   readonly epoch: number | null;
   /** How many brokers the group can lose now and still have every acknowledged message. */
   readonly lossesTolerated: number | null;
-  /** With fewer brokers in sync, including the master, it refuses messages. */
+  /** With fewer brokers in sync, including the master, the group refuses messages. */
   readonly inSyncMin: number | null;
   /** Sorted by id. Includes brokers that have stopped answering. */
   readonly replicas: readonly Replica[];
-  /** With two sites, while the elected broker answers. */
+  /** Present with two sites, while the elected broker answers. */
   readonly site?: GroupSite;
-  /** As in `site`, but also after the second site is removed; absent if there are none. */
+  /** As in `site`, but present even after the second site is removed; absent if none are lost. */
   readonly lostMessages?: number;
 }
 
@@ -58,7 +58,7 @@ export interface GroupSite {
   readonly lagMs: number | null;
   /** Why a drill fails. */
   readonly problems: readonly string[];
-  /** The most that one broker keeps because the other site lacked them. */
+  /** The highest number of messages that one broker keeps because the other site lacked them. */
   readonly lostMessages?: number;
   /** The broker groups of the other site. */
   readonly otherGroups: readonly string[];
@@ -68,17 +68,17 @@ export interface Replica extends Server, BrokerFigures {
   /** The id that stays when the master changes, such as the id from the controllers. */
   readonly id: number;
   readonly isMaster: boolean;
-  /** Whether a name server lists it. */
+  /** Whether a name server lists the broker. */
   readonly isInRoutes: boolean;
   readonly implementation: BrokerGroup['implementation'];
   readonly state: BrokerState;
   readonly isInSync: boolean | null;
   readonly behindBytes: number | null;
   readonly startTimestamp: number | null;
-  /** How long it keeps messages. */
+  /** How long the broker keeps messages. */
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
-  /** What it says about the encryption keys of its passwords. */
+  /** What the broker says about the encryption keys of its passwords. */
   readonly keyProblem?: { readonly kind: string; readonly reason: string } | undefined;
   /** Only with tiered storage. */
   readonly tier?: TierFacts;

@@ -1,6 +1,6 @@
 /**
- * One broker process, and what it has answered last. Every reading asks only for its replication,
- * which costs it next to nothing and shows that it is alive. Its figures and settings are cached.
+ * One broker process, and its last answers. Every reading asks only for its replication state, which
+ * costs almost nothing and shows that the broker is alive. Figures and settings are cached.
  */
 
 import type { ReplicasByGroup, Replication } from '../../client/mod.ts';
@@ -14,7 +14,7 @@ import { type Ask, Probe } from './probe.ts';
 
 /** For its figures, RocketMQ counts the whole timer wheel, which can take a second. */
 const INFO_VALID_MS = { gantry: 2000, java: 15_000 };
-/** On a busy machine it takes many seconds. To give up and ask again would only add to its load. */
+/** On a busy machine this request takes many seconds. Asking again would only add to the load. */
 const INFO_LIMITS = { timeoutMs: 45_000 };
 const INFO_SHOWN_MS = 60_000;
 const SETTINGS_VALID_MS = 15_000;
@@ -28,7 +28,7 @@ const REFUSAL_VALID_MS = 600_000;
 export interface GroupSettings {
   readonly mode: 'configured' | 'controller' | 'dledger';
   readonly controllers: readonly string[];
-  /** The address of this broker, and the one that leads to the master of its group, if it has one. */
+  /** The address of this broker, and the address that leads to its group's master, if there is one. */
   readonly ownAddress: string;
   readonly groupAddress: string | undefined;
   /** The id of this broker in its DLedger group, and the election address of each id there. */
@@ -55,12 +55,12 @@ export class WatchedBroker {
   readonly #site: Probe<SiteStatus | undefined>;
   cluster = '';
   brokerName = '';
-  /** Its id in the routes, now or when it was there last. */
+  /** The broker's id in the routes, now or when it was last listed. */
   routeId: number | undefined;
   isInRoutes = false;
-  /** Its id from the controllers or the DLedger master, now or when they answered last. */
+  /** The broker's id from the controllers or the DLedger master, as of their last answer. */
   memberId: number | undefined;
-  /** When it last answered, or was named by a name server or a controller. */
+  /** When the broker last answered, or was named by a name server or a controller. */
   seenMs = 0;
   readonly #clock: Clock;
   #role = 'silent';
@@ -80,12 +80,12 @@ export class WatchedBroker {
     return this.error === null && this.settings.last?.hasSite ? this.#site.value : undefined;
   }
 
-  /** Why it counts as silent. */
+  /** Why the broker counts as silent. */
   get error(): string | null {
     return this.#hasReplication ? this.replication.error : this.settings.error;
   }
 
-  /** Its description of itself, if it answers and that is recent. */
+  /** The broker's description of itself, if the broker answers and the description is recent. */
   get figures(): ReadonlyMap<string, string> | undefined {
     const isRecent = this.#clock.monotonicMs() - this.info.answeredMs < INFO_SHOWN_MS;
     return this.error === null && isRecent ? this.info.last : undefined;
@@ -100,7 +100,7 @@ export class WatchedBroker {
     return Number(this.figures?.get('bootTimestamp')) || null;
   }
 
-  /** The end of its log, and when it told it. */
+  /** The end of the broker's log, and when the broker reported it. */
   get logEnd(): { readonly offset: number; readonly atMs: number } | undefined {
     const { info, replication } = this;
     const told = replication.value?.logEnd;

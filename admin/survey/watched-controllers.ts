@@ -29,7 +29,7 @@ export class WatchedControllers {
   readonly #all = new Map<string, WatchedController>();
   /** The broker groups to ask for. */
   #names: ReadonlySet<string> = new Set();
-  /** The groups that the controllers keep a history of. It stays while they have no leader. */
+  /** The history of each group that has one. It is kept while the controllers have no leader. */
   readonly history = new Map<string, NonNullable<ReturnType<ElectionHistory['groups']['get']>>>();
 
   constructor(connection: Connection) {
@@ -47,7 +47,7 @@ export class WatchedControllers {
     }
   }
 
-  /** Undefined if no leader answers, or if it does not know the group. */
+  /** Undefined if no leader answers, or if the leader does not know the group. */
   findMembers(brokerName: string): Members | undefined {
     const found = this.#leaders().flatMap(({ replicas }) => replicas.value?.get(brokerName) ?? []);
     return found.toSorted((left, right) => right.masterEpoch - left.masterEpoch)[0];
@@ -77,7 +77,7 @@ export class WatchedControllers {
     if (isUnsupported) this.history.clear();
   }
 
-  /** An address may be that of a service in front of all controllers. Then their own list is better. */
+  /** An address may belong to a service in front of all controllers. Their own list is then better. */
   #withPeers(addresses: ReadonlySet<string>): ReadonlySet<string> {
     if (addresses.size === 0) return addresses;
     const views = [...this.#all.values()].map(({ view }) => view);
@@ -90,7 +90,7 @@ export class WatchedControllers {
     for (const address of addresses) {
       if (!this.#all.has(address)) this.#all.set(address, this.#watch(address));
     }
-    // The list of peers must not be lost before one of them has answered.
+    // The list of peers must not be lost before one of the peers has answered.
     const isAnswered = [...addresses].some((address) => this.#all.get(address)?.view.last);
     if (!isAnswered && addresses.size > 0) return;
     for (const address of this.#all.keys()) if (!addresses.has(address)) this.#all.delete(address);

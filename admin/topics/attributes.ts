@@ -21,7 +21,7 @@ export interface AttributeSettings {
   readonly liteExpirationMinutes?: number | undefined;
 }
 
-/** How a topic's messages are removed, if not like all others. */
+/** How a topic's messages are removed, if this differs from other topics. */
 export interface Cleanup {
   readonly isCompacted?: boolean;
   readonly retentionHours?: number;
@@ -47,7 +47,7 @@ export function cleanupOf(attributes: ReadonlyMap<string, string>): Cleanup {
   return retentionHours > 0 ? { retentionHours } : {};
 }
 
-/** 0 if its lite topics do not expire. */
+/** 0 if the topic's lite topics do not expire. */
 export function liteExpirationOf(attributes: ReadonlyMap<string, string>): number {
   return Math.max(0, Number(attributes.get('lite.topic.expiration')) || 0);
 }

@@ -82,7 +82,7 @@ export async function describeQueues(
   });
 }
 
-/** Sorted. With `knownBrokers`, the queues of a silent master are left out although it is in the route. */
+/** Sorted. With `knownBrokers`, a silent master's queues are left out even if the route has them. */
 export async function readQueues(connection: Connection, topic: string): Promise<QueueStatus[]> {
   if (connection.knownBrokers === undefined) return connection.admin.topicStatus(topic);
   const { brokers } = await requireRoute(connection, topic, 'find topic');

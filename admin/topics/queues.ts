@@ -12,7 +12,7 @@ export interface QueueSelection {
 /** The start or end of a queue, a store time, or an offset. */
 export type QueuePosition = StartFrom | number;
 
-/** Throws if there is no such queue, or if several brokers have one. */
+/** Throws if there is no such queue, or if several brokers have such a queue. */
 export function requireQueue<Queue extends MessageQueue>(
   topic: string,
   queues: readonly Queue[],

@@ -17,7 +17,7 @@ export interface TopicRates {
 }
 
 export interface RatesQuery {
-  /** All topics of users if absent. */
+  /** If absent, all topics of users. */
   readonly topic?: string | undefined;
   /** Includes topics without traffic in the last day. A named topic is always included. */
   readonly includeIdle?: boolean | undefined;

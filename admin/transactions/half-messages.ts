@@ -17,7 +17,7 @@ import { countMessages } from '../topics/queues.ts';
 
 /** The group under which a broker stores its own offsets in both topics. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
-/** Messages read from one topic at most; bounds time and memory. */
+/** The most messages that are read from one topic; bounds time and memory. */
 const MESSAGES_MAX = 100_000;
 const GIVEN_UP_MAX = 10_000;
 

@@ -113,8 +113,8 @@ function requireTransaction(
 }
 
 /**
- * A transaction stays in the list of those given up, even after it was checked again and committed.
- * Another check would deliver its message twice.
+ * A transaction stays in the list of given-up transactions even after it was checked again and
+ * committed. Another check would deliver its message twice.
  */
 async function withoutCommitted(
   masters: Masters,

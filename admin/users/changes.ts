@@ -1,6 +1,6 @@
 /**
  * Changes users on every master, and names the broker groups that were not reached. Gantry's brokers
- * also copy changes from each other, but RocketMQ's do not, and only an answer shows that a group has it.
+ * also copy changes from each other, but RocketMQ's do not, and only an answer proves a change.
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
@@ -19,7 +19,7 @@ export async function changeUsers(
   change: (address: string) => Promise<void>,
   chosen: readonly BrokerProcess[] = masters.all,
 ): Promise<string[]> {
-  // Before the change, which may end the caller's own access.
+  // Read the lists first, because the change may end the caller's own access.
   const lists = new Map<string, readonly string[]>();
   await Promise.allSettled(
     masters.all.map(async ({ address, brokerName }) =>
@@ -39,7 +39,7 @@ export async function changeUsers(
   const hasEndedAccess = async ({ address, brokerName }: BrokerProcess) =>
     lists.has(brokerName) &&
     (await masters.direct.brokerGroups(address).then(() => false, isDenial));
-  // If the change has ended the caller's access, a group that now denies it too has the copy.
+  // If the change has ended the caller's access, a group that now denies access too has the change.
   for (const master of chosen.filter(({ brokerName }) => isDenial(failures.get(brokerName)))) {
     const hasCopy = changed && (await hasEndedAccess(changed)) && (await hasEndedAccess(master));
     if (hasCopy) failures.delete(master.brokerName);
@@ -74,7 +74,7 @@ export async function readGroupLists(masters: Masters): Promise<GroupLists> {
   );
 }
 
-/** Where a user can be created without changing it in the groups that are `having` it. */
+/** The masters on which a user can be created without changing it in the groups of `having`. */
 export function mastersToFill(
   masters: Masters,
   lists: GroupLists,
@@ -96,7 +96,7 @@ export async function groupsWithoutMaster(masters: Masters, lists: GroupLists): 
   return [...all].filter((name) => !masters.all.some(({ brokerName }) => brokerName === name));
 }
 
-/** Changes of users no longer wait for this group. If it comes back, they do again. */
+/** Changes of users no longer wait for this group, unless the group comes back. */
 export async function forgetBrokerGroup(masters: Masters, group: string): Promise<void> {
   const { brokers } = await masters.admin.clusterInfo();
   const known = await masters.askAll(({ address }) => masters.direct.brokerGroups(address));

@@ -79,8 +79,8 @@ function rightsOf(account: Mapping, place: string, remark: Remark): Omit<StoredU
 }
 
 /**
- * In ACL 1.0 the default does not count for a listed name. Here it counts for each action that the
- * rule of that name lacks, so a further default rule denies those actions.
+ * In ACL 1.0 the default does not apply to a listed name. Here it applies to each action that the rule
+ * of that name lacks, so a further default rule denies those actions.
  */
 function rulesOfKind(
   account: Mapping,
@@ -130,7 +130,7 @@ function whiteListRemark(pattern: unknown): string {
   return `${quoted(pattern)} is left out. Clients there now need a password and rules too`;
 }
 
-/** After a missing comma or a wrong indent, a value goes on with a space and perhaps a password. */
+/** After a missing comma or a wrong indent, a value continues with a space and perhaps a password. */
 function isQuotable(value: unknown): boolean {
   return typeof value === 'string' && /^\S+$/.test(value) && !value.includes('secretKey');
 }

@@ -17,11 +17,11 @@ export interface ImportPreview {
 
 export interface ImportedUser {
   readonly name: string;
-  /** With its password. */
+  /** The user with its password. */
   readonly user: StoredUser;
   /** Whether a master has a user of this name. */
   readonly exists?: boolean;
-  /** The masters that lack it, and share no users with one that has it. */
+  /** The masters that lack the user, and share no users with a master that has it. */
   readonly masters: readonly BrokerProcess[];
 }
 
@@ -92,7 +92,7 @@ export async function applyImport(connection: Connection, preview: ImportPreview
   }
 }
 
-/** Without one of its rules a user might do more, so the whole user is left out. */
+/** A user that lacks one of its rules might have more rights, so the whole user is left out. */
 function findProblem({ policies }: StoredUser): string | undefined {
   try {
     rulesOf(policies);
@@ -127,7 +127,7 @@ async function createWhole(
   try {
     await direct.putRules(address, name, policies);
   } catch (error) {
-    // The next import would leave it without rules. But a deletion reaches all groups.
+    // The next import would leave the user without rules. But a deletion reaches all groups.
     if (exists !== true) await Promise.allSettled([direct.deleteUser(address, name)]);
     throw error;
   }

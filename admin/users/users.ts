@@ -79,8 +79,8 @@ export async function listRules(masters: Masters, user?: string): Promise<RuleRo
 }
 
 /**
- * Creates the user where it is missing, so that it can be repeated after a failure or a scale-out.
- * Groups that share their users count as one.
+ * Creates the user only where it is missing, so the call can be repeated after a failure or a
+ * scale-out. Groups that share their users count as one.
  */
 export async function createUser(
   masters: Masters,

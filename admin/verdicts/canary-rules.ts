@@ -1,6 +1,6 @@
 /**
- * Rules about a group with a canary. Each version has its own member and its own offset in a queue,
- * and the lag of the queue is that of the version that is behind.
+ * Rules about a group with a canary. Each version has its own member and its own offset in a queue. The
+ * lag of the queue is the lag of the version that is behind.
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { type ConsumerVersion, versionOfClient } from '../../protocol/bodies/mod.ts';
@@ -16,7 +16,7 @@ import { type Cause, type Evidence, lagFacts } from './verdict.ts';
 
 type Warning = Pick<Cause, 'kind' | 'facts'>;
 
-/** A version is the cause of a lag if its lag is this many times that of the other version. */
+/** A version is the cause of a lag if its lag is this many times the other version's lag. */
 const LAG_FACTOR = 2;
 
 /** What is wrong with the setup of a canary, also while no message waits. */
@@ -46,7 +46,7 @@ export function canaryWarningsOf(canary: Canary | undefined): Warning[] {
   return warnings;
 }
 
-/** A version without members explains the queues in which it is the one that is behind. */
+/** A version without members explains the queues in which this version is behind. */
 export function findCanarySetup(evidence: Evidence): Cause[] {
   const { canary, members, open } = evidence;
   const divided = dividedQueues(canary);
@@ -68,7 +68,7 @@ export function findCanarySetup(evidence: Evidence): Cause[] {
   return [...causes, ...findLaggingVersion({ ...evidence, open: awaited })];
 }
 
-/** The rates and the number of members are those of both versions, so they cannot explain this lag. */
+/** The rates and the number of members cover both versions, so they cannot explain this lag. */
 export function findLaggingVersion({ canary, open }: Evidence): Cause[] {
   const divided = dividedQueues(canary);
   const behind = Map.groupBy(open.filter(isBehind), ({ topic }) => topic);

@@ -1,4 +1,4 @@
-/** The canary of a group on all masters, with warnings about its setup. It asks no member. */
+/** The canary of a group on all masters, with warnings about its setup. No member is asked. */
 import { requireGroupName } from '../../protocol/mod.ts';
 import { askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
 import { withMasters } from '../brokers/masters.ts';
@@ -17,7 +17,7 @@ export interface CanaryStatus {
   /** Null if the group has no canary, and has caught up after the last one. */
   readonly canary: Canary | null;
   readonly warnings: readonly Finding<VerdictKind>[];
-  /** The broker groups that did not answer. All figures are without them. */
+  /** The broker groups that did not answer. No figure includes them. */
   readonly gaps: readonly Gap[];
 }
 

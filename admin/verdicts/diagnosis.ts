@@ -36,7 +36,7 @@ export interface Diagnosis {
   readonly timestamp: number;
   /** The worst comes first. Empty if the group keeps up. */
   readonly verdicts: readonly Verdict[];
-  /** Over `queues` and `lite`. In broadcast mode there are no queues, because brokers do not know the offsets. */
+  /** The sum over `queues` and `lite`. Broadcast mode has no queues, since brokers lack the offsets. */
   readonly lag: number;
   /** Age of the oldest waiting message. */
   readonly lagMs: number | null;
@@ -47,17 +47,17 @@ export interface Diagnosis {
   readonly settings: readonly GroupSettings[];
   readonly members: readonly DiagnosedMember[];
   readonly queues: readonly DiagnosedQueue[];
-  /** Only of a group that consumes lite topics. */
+  /** Present only if the group consumes lite topics. */
   readonly lite?: GroupLiteLag;
   /** Only while the group has a canary, or catches up after one. */
   readonly canary?: Canary;
-  /** The broker groups that did not answer. All figures are without them. */
+  /** The broker groups that did not answer. No figure includes them. */
   readonly gaps: readonly Gap[];
 }
 
 /** POP members share all queues, so their `queues` and `lag` are null. */
 export interface DiagnosedMember extends MemberReport {
-  /** This and the next are null if it gave no report. */
+  /** This field and the next are null if the member gave no report. */
   readonly protocol: 'remoting' | 'grpc' | null;
   readonly subscriptions: readonly GroupSubscription[] | null;
 }
@@ -69,7 +69,7 @@ export interface DiagnosedQueue extends MessageQueue {
   readonly lag: number;
   /** Age of the oldest waiting message. */
   readonly lagMs: number | null;
-  /** The client ids of the members that consume it. */
+  /** The client ids of the members that consume the queue. */
   readonly owners: readonly string[];
   /** Messages that were delivered and are not finished. */
   readonly inFlight: number | null;

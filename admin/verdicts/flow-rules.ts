@@ -16,11 +16,11 @@ import { isFiltered } from './stuck-rules.ts';
 import { byWait, type Cause, type Evidence, lagFacts, sumOf } from './verdict.ts';
 
 const HOUR_MS = 3_600_000;
-/** In one minute. */
+/** The least number of failures in one minute that is reported. */
 const FAILURES_MIN = 5;
 const FAILED_RATIO_MIN = 0.1;
 const SAMPLES_MAX = 5;
-/** A queue or member stands out if it has this part of a topic's lag, and this many messages. */
+/** A queue or member stands out if it has this share of a topic's lag, and this many messages. */
 const UNEVEN = { ratio: 0.8, lag: 100 };
 /** Rates count as different if one is this many times the other. */
 const RATE_MARGIN = 1.05;
@@ -34,7 +34,7 @@ export interface Flow {
   readonly outPerSecond: number;
 }
 
-/** Java members count their failures. For all others, the stored copies show them. */
+/** Java members count their failures. The failures of other members show in the stored copies. */
 export function findFailures({ brokers, members, open, queues }: Evidence): Cause[] {
   const work = members.flatMap(({ state }) => state?.work ?? []);
   const counted = 60 * sumOf(work, (it) => it.failedPerSecond);
@@ -146,7 +146,7 @@ export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
   return [{ kind: 'messagesExpiring', facts, queues: endangered }];
 }
 
-/** Brokers count what is fetched, and members fetch far ahead. So their own counts come first. */
+/** Brokers count what is fetched, and members fetch far ahead. So the members' counts are preferred. */
 export function flowOf({ brokers, members }: Observations, topic: string): Flow {
   const rates = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
   const work = members.map(({ state }) => state?.work.find((it) => it.topic === topic));

@@ -1,8 +1,8 @@
 /**
  * Makes the verdicts from the observations. Pure.
  *
- * The rules run from causes to symptoms. A verdict explains the queues that it names, and later
- * rules leave these alone: a queue that nobody may read is not also called unowned, hot and slow.
+ * The rules run from causes to symptoms. A verdict explains the queues that it names, and later rules
+ * skip those queues: a queue that nobody may read is not also called unowned, hot and slow.
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { bySeverity, findingOf } from '../findings/finding.ts';

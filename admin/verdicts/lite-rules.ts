@@ -1,4 +1,4 @@
-/** Rules about groups that consume lite topics. These are too many to be observed one by one. */
+/** Rules about groups that consume lite topics. There are too many lite topics to observe each one. */
 import { BEHIND_MS, findLiteLagOf } from './observations.ts';
 import { mayHideMembers } from './setup-rules.ts';
 import type { Cause, Evidence } from './verdict.ts';
@@ -9,7 +9,7 @@ export function findUnreadLiteTopics(evidence: Evidence): Cause[] {
   const { lag, lagMs, liteTopics, parentTopic: topic } = lite;
   const facts = { lag, lagMs: lagMs ?? '?', topic, liteTopic: liteTopics[0]?.liteTopic ?? '?' };
   const hasNoMembers = evidence.members.length === 0 && !mayHideMembers(evidence);
-  // With lag in ordinary queues too, that verdict is there already.
+  // If ordinary queues have lag too, the verdict `noMembers` exists already.
   if (hasNoMembers && !evidence.queues.some((queue) => queue.lag > 0)) {
     return [{ kind: 'noMembers', facts, queues: [] }];
   }

@@ -41,11 +41,11 @@ export interface ObservedBroker {
   /** Null if the broker does not have the group. */
   readonly settings: GroupSettings | null;
   readonly forbiddenTopics: readonly string[];
-  /** Only of a group that consumes lite topics. */
+  /** Present only if the group consumes lite topics. */
   readonly lite?: GroupLiteLag | undefined;
   /** The group's topics that the broker has. */
   readonly topics: readonly ObservedTopic[];
-  /** This and the next two are read only if the group is behind on the broker. */
+  /** This field and the next two are read only if the group is behind on the broker. */
   readonly isReadable: boolean | null;
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
@@ -60,7 +60,7 @@ export interface ObservedBroker {
 export interface ObservedTopic extends Cleanup {
   readonly topic: string;
   readonly isReadable: boolean;
-  /** 0 if it has no message. */
+  /** 0 if the topic has no message. */
   readonly lastStoreTimestamp: number;
   readonly inPerSecond: number;
   /** What the group fetches, which includes what its members have not finished yet. */
@@ -68,7 +68,7 @@ export interface ObservedTopic extends Cleanup {
 }
 
 export interface ObservedMember extends GroupMember {
-  /** Null if it gave no report. Without a refusal, it did not answer in time. */
+  /** Null if the member gave no report: it refused, or did not answer in time. */
   readonly state: MemberState | null;
   readonly refusal: string | null;
   /** Whether one broker has several connections with this client id. */
@@ -77,7 +77,7 @@ export interface ObservedMember extends GroupMember {
 
 export interface ObservedQueue extends QueueLag {
   readonly offsetMin: number | null;
-  /** Whether an offset of 0 behind expired messages was committed, and does not stand for none. */
+  /** Whether an offset of 0 below expired messages was really committed; 0 may also mean no offset. */
   readonly isAtZero?: boolean;
   /** The first message that was not delivered. */
   readonly pullOffset: number;
@@ -95,8 +95,8 @@ export interface Recheck {
   readonly pop: PopQueueState | null;
   readonly holders: readonly Holder[];
   /**
-   * With a tag filter: how many of the first delivered messages match it. Others are skipped, which
-   * must not be taken for finished work.
+   * With a tag filter: how many of the first delivered messages match the filter. Other messages are
+   * skipped, which must not be mistaken for finished work.
    */
   readonly matching: number | null;
 }

@@ -1,4 +1,4 @@
-/** Reads what one master knows about a group. Its requests grow with the group's topics only. */
+/** Reads what one master knows about a group. The number of requests depends only on its topics. */
 
 import {
   type GroupMembers,
@@ -56,7 +56,7 @@ export async function observeMaster(
     groups.entry(master.address, group),
   ]);
   const started = Map.groupBy(progress.queues, ({ topic }) => topic);
-  // A group may subscribe to the retry topic of another one, if the name fits both.
+  // A group may subscribe to the retry topic of another group, if the name fits both groups.
   const subscribed = (members?.subscriptions ?? [])
     .map(({ topic }) => topic)
     .filter((topic) => !isRetryTopic(topic) || connection.isVisible?.(topic) !== false);
@@ -96,8 +96,8 @@ export async function observeMaster(
 }
 
 /**
- * Adds the queues of those `topics` that the view lacks. A topic may have come to this master after
- * the members had left, so that only other masters know that the group reads it.
+ * Adds the queues of those `topics` that the view lacks. A topic may have come to this master after the
+ * members had left, so that only other masters know that the group reads it.
  */
 export async function withTopics(
   at: GroupAtMaster,

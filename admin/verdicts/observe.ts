@@ -58,7 +58,7 @@ export async function observeGroup(
         if (report.state !== null) answeredMs = clock.monotonicMs();
         return { ...member, ...report, isDuplicate: twin !== undefined };
       });
-      // It is awaited only after the masters have answered.
+      // The answer is awaited only after the masters have answered.
       answer.catch(() => undefined);
       asked.set(clientId, { master: at.master, answer });
     }
@@ -68,7 +68,7 @@ export async function observeGroup(
     return { at, view: await observeMaster(at, (members) => askMembers(at, members)) };
   });
   const members = await Promise.all(Array.from(asked.values(), ({ answer }) => answer));
-  // Members tell each master of their topics. Without them, the masters' views must be joined.
+  // Members tell each master their topics. Without members, the masters' views must be joined.
   const views =
     members.length > 0 ? answers.map(({ view }) => view) : await joinViews(clock, answers, gaps);
   const isMissing = views.every(({ broker }) => broker.settings === null) && members.length === 0;
@@ -81,7 +81,7 @@ export async function observeGroup(
     messageModel,
     brokers: views.map(({ broker }) => broker),
     members: members.toSorted((left, right) => left.clientId.localeCompare(right.clientId)),
-    // In broadcast mode each member keeps its own offsets, and those of the brokers mean nothing.
+    // In broadcast mode each member keeps its own offsets, and the brokers' offsets mean nothing.
     queues: messageModel === 'BROADCASTING' ? [] : queuesOf(views, { members, timestamp }),
     canary: sumCanary(views.map(({ canary }) => canary)),
     gaps,
@@ -107,7 +107,7 @@ async function joinViews(
   return (await Promise.all(joined)).flat();
 }
 
-/** The stacks have their own question: a proxy answers at once, unless it must ask its client. */
+/** Stacks are requested separately: a proxy answers at once, unless it must ask its client. */
 async function askMember(
   { connection: { inspector }, master, group }: GroupAtMaster,
   { clientId }: GroupMember,

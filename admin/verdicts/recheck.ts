@@ -1,6 +1,6 @@
 /**
- * The second look at queues that seem stuck. One look cannot tell a message that stands still from
- * one that happens to be in work, so no verdict says "stuck" without it. Healthy groups need none.
+ * The second look at queues that seem stuck. One look cannot tell a stuck message from one that is just
+ * being processed, so the verdict "stuck" needs two looks. Healthy groups need only one.
  */
 import { showQueue } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -19,7 +19,7 @@ import {
 
 const PAUSE_MS = 500;
 const SECOND_LOOK_MS = 600;
-/** With a tag filter, so many messages are read from so many queues at most. */
+/** With a tag filter, at most this many messages are read from at most this many queues. */
 const COUNTED = { messages: 64, queues: 4 };
 
 export interface FirstLook {
@@ -29,7 +29,7 @@ export interface FirstLook {
   readonly answeredMs: number;
 }
 
-/** Returns all queues; the suspect ones have their `recheck`. */
+/** Returns all queues; the queues that seemed stuck have their `recheck`. */
 export async function recheckQueues(
   masters: Masters,
   first: Observations,

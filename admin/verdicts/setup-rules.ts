@@ -86,7 +86,7 @@ export function findDifferentSubscriptions({ members, queues }: Evidence): Cause
   });
 }
 
-/** A silent member cannot say which queues it has, so it is blamed for those that nobody reports. */
+/** A silent member cannot report its queues, so it is blamed for the queues that nobody reports. */
 export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause[] {
   const silent = members.filter(({ state, refusal }) => state === null && refusal === null);
   const queues = open.filter(

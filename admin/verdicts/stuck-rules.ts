@@ -1,5 +1,5 @@
 /**
- * Rules about queues that stand still. Each needs the same first unfinished message in both looks.
+ * Rules about queues that stand still. Each rule needs the same first unfinished message in both looks.
  * The age of that message proves nothing more: in a backlog, every message is old.
  */
 import { type MemberState, type PopQueueState, showQueue } from '../../client/mod.ts';
@@ -25,7 +25,7 @@ import {
   sumOf,
 } from './verdict.ts';
 
-/** A message is overtaken if this many later ones are finished, and no fewer than are unfinished. */
+/** Overtaken: the finished later messages are at least this many, and at least as many as the open ones. */
 const OVERTAKEN_MIN = 3;
 const ATTEMPTS_MIN = 3;
 /** A rate covers a minute and is sampled every ten seconds. */
@@ -39,7 +39,7 @@ interface HeldQueue {
   readonly state: MemberState;
 }
 
-/** The same for a POP queue. */
+/** Like `HeldQueue`, for a POP queue. */
 interface PoppedQueue {
   readonly queue: ObservedQueue;
   readonly pop: PopQueueState;
@@ -110,7 +110,7 @@ export function findIdleMembers(evidence: Evidence): Cause[] {
   ];
 }
 
-/** It explains the lag of a queue only if no other message waits long there. */
+/** An unacknowledged message explains a queue's lag only if no other message waits long there. */
 export function findUnacknowledged(evidence: Evidence): Cause[] {
   const left = poppedQueues(evidence).filter(({ queue, pop, oldest }) => {
     if (pop.isOrdered || queue.brokerOffset - queue.pullOffset > pop.inFlight) return false;

@@ -56,7 +56,7 @@ export function placeOf(
   return { topic, brokerName, queueId, queueOffset };
 }
 
-/** One cause for all of the same kind, with the facts of the first and the evidence of all. */
+/** Merges causes of one kind into one cause, with the facts of the first and the evidence of all. */
 export function mergeCauses(causes: readonly Cause[]): Cause[] {
   return [...Map.groupBy(causes, ({ kind }) => kind).values()].flatMap((same) =>
     same.slice(0, 1).map((first) => ({

@@ -8,7 +8,7 @@ export interface ClusterInfo {
   readonly clusters: ReadonlyMap<string, readonly string[]>;
   /** By broker name. */
   readonly brokers: ReadonlyMap<string, BrokerRoute>;
-  /** With two sites: the groups whose routes lead to the other one. */
+  /** With two sites: the groups whose routes lead to the other site. */
   readonly atOtherSite?: readonly string[];
 }
 

@@ -173,7 +173,7 @@ export class Admin implements AsyncDisposable {
     return addresses;
   }
 
-  /** Like `deleteTopic`, with one request to each broker. RocketMQ knows it since 5.5.1. */
+  /** Like `deleteTopic`, with one request to each broker. Needs Gantry or RocketMQ 5.5.1. */
   async deleteTopics(topics: readonly string[], cluster?: string): Promise<string[]> {
     for (const topic of topics) requireTopicName(topic);
     const addresses = await this.#masters(cluster);
@@ -202,7 +202,7 @@ export class Admin implements AsyncDisposable {
 
   /**
    * Removes groups, and their offsets unless `keepOffsets` is set, with one request to each broker.
-   * RocketMQ knows it since 5.5.1. Returns the addresses of the brokers.
+   * Needs Gantry or RocketMQ 5.5.1. Returns the addresses of the brokers.
    */
   async deleteGroups(
     groups: readonly string[],
@@ -252,7 +252,7 @@ export class Admin implements AsyncDisposable {
     return this.#askMastersOf(parentTopic, (at) => lite.topic(at, parentTopic, liteTopic));
   }
 
-  /** The lite topics of a client. Brokers that do not know it are left out. */
+  /** The lite topics of a client. Brokers without that client are left out. */
   liteClient(query: LiteClientQuery): Promise<ByBroker<LiteClientState>> {
     return this.#askMastersOf(query.parentTopic, (at) => lite.findClient(at, query));
   }
@@ -276,8 +276,8 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Makes the master at `address` hand its role over to a replica, to the one with the id `to` if
-   * that is given. Resolves with the id of the new master.
+   * Makes the master at `address` hand its role over to a replica; `to` chooses the replica by id.
+   * Resolves with the id of the new master.
    */
   async handOver(address: string, to?: number): Promise<number> {
     const master = this.#servers.at(address, { timeoutMs: HANDOVER_MS_MAX });
@@ -334,7 +334,8 @@ export class Admin implements AsyncDisposable {
       await this.#atOnce(addresses, (at) => deleteRoute(at, { topic, clusterName: cluster }));
     } catch (error) {
       if (!(error instanceof RemoteRefusal) || error.failure !== 'NoPermission') throw error;
-      // Name servers know no users of tenants. Brokers take their topics out of the routes.
+      // Name servers refuse users of tenants. So wait until the brokers take the topic out of the
+      // routes.
       for (let looks = 0; await this.findRoute(topic); looks++) {
         if (looks === ROUTE_WAIT.looks) throw error;
         await sleep(this.#session.runtime.clock, ROUTE_WAIT.pauseMs);

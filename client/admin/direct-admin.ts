@@ -117,7 +117,7 @@ export class DirectAdmin extends clientWith<Calls>({
     return isGrpc ? call() : this.#questions.ask(clientId, `${group} ${withStacks}`, call);
   }
 
-  /** If it grows while `memberState` waits, the client is answering the questions before that one. */
+  /** If this count grows while `memberState` waits, the client is answering earlier questions. */
   countMemberAnswers(clientId: string): number {
     return this.#questions.countAnswers(clientId);
   }
@@ -143,7 +143,7 @@ function clientWith<C extends object>(calls: C): ClientWith<C> {
   return Client as unknown as ClientWith<C>;
 }
 
-/** Without a `client`, the methods are for the prototype of one. */
+/** Without a `client`, the methods use `this`, so that they can be put on a prototype. */
 function methodsOf<C extends object>(calls: C, client?: PoolClient): Methods<C> {
   const all = Object.entries(calls as Record<string, (...args: unknown[]) => unknown>);
   const methods = all.map(([name, call]) => {

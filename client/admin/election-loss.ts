@@ -10,7 +10,7 @@ export interface ElectionLoss {
 
 export function lossOfElection({ brokerId, replicas }: ForcedElection): ElectionLoss {
   const next = replicas.find((replica) => replica.brokerId === brokerId);
-  // Behind its confirm offset, the log of an earlier epoch may have other messages than the group's.
+  // Beyond its confirm offset, the log of an earlier epoch may differ from the group's log.
   const isOlder = replicas.some(({ epoch = -1 }) => epoch > (next?.epoch ?? -1));
   const end = (isOlder ? next?.confirmOffset : next?.maxOffset) ?? 0;
   const confirmed = Math.max(0, ...replicas.map(({ confirmOffset = 0 }) => confirmOffset));

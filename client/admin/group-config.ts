@@ -28,13 +28,13 @@ export function withAttributes(group: GroupConfig, changes: AttributeChanges = {
   const attributes = new Map(group.attributes);
   for (const [name, value] of Object.entries(changes)) {
     if (value !== undefined) attributes.set(name, value);
-    // A broker refuses to remove what a new group does not have.
+    // A broker refuses to remove an attribute that a new group does not have.
     else if (attributes.delete(name)) attributes.set(`-${name}`, '');
   }
   return { ...group, attributes };
 }
 
-/** What an attribute of a group means with this value, or without one. */
+/** The effective value of a group attribute that is set to `value`, or is not set. */
 export function findGroupAttribute(name: string, value: string | undefined) {
   if (!Object.hasOwn(GROUP_ATTRIBUTES, name)) return value;
   const attributes = new Map(value === undefined ? [] : [[name, value]]);

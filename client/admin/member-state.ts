@@ -28,16 +28,16 @@ export interface TopicConsumeStats {
   readonly failedPerSecond: number;
   /** Failures of the last hour. */
   readonly failed: number;
-  /** How long its handler takes for a message, on average. */
+  /** The average time that the member's handler takes for a message. */
   readonly handlerMs: number;
 }
 
 export interface MemberState {
   readonly startTimestamp: number;
   readonly queues: readonly AssignedQueue[];
-  /** Empty if it does not count its work. */
+  /** Empty if the member does not count its work. */
   readonly work: readonly TopicConsumeStats[];
-  /** The stacks of its threads, if they were asked for and it has some. */
+  /** The stacks of the member's threads, if they were requested and available. */
   readonly stacks: string | undefined;
   readonly subscriptions: readonly GroupSubscription[];
   /** For gRPC clients the proxy answers, without queues, work and start time. */

@@ -31,7 +31,7 @@ export interface KeyQuery {
   readonly key: string;
   /** Limit for each broker; the newest messages come first. */
   readonly messagesMax?: number | undefined;
-  /** When they were stored; any time if absent. */
+  /** The range of store times; any time if absent. */
   readonly fromTimestamp?: number | undefined;
   readonly toTimestamp?: number | undefined;
 }
@@ -43,7 +43,7 @@ export interface PageQuery extends KeyQuery {
   readonly after?: SearchPosition | undefined;
 }
 
-/** For each broker group that may have older messages, where they begin. It can be sent as JSON. */
+/** Where the older messages begin, for each broker group that may have some. Can be sent as JSON. */
 export type SearchPosition = Readonly<Record<string, string>>;
 
 export interface MessagePage {
@@ -138,7 +138,7 @@ export class MessageSearch implements AsyncDisposable {
       return lastKey === undefined || logOffset < decodeLastKey(lastKey).logOffset;
     };
     const found = answered.filter(isNew).toSorted((a, b) => b.logOffset - a.logOffset);
-    // The oldest message of each broker group comes last, and stays.
+    // The oldest message of each broker group comes last, so its position is the one that is kept.
     const next = found.map((last) => [
       last.brokerName,
       encodeLastKey({ topic, indexType, key }, last),

@@ -1,4 +1,4 @@
-/** Tells the topics and groups of users from those that brokers keep for themselves. Pure. */
+/** Distinguishes the topics and groups of users from the internal ones of brokers. Pure. */
 import { isDerivedTopic, isRetryTopic, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 
 export type TopicKind = 'user' | 'retry' | 'deadLetter' | 'system';

@@ -29,7 +29,7 @@ type Rows = Omit<typeof brokerRequests, keyof typeof controllerRequests> &
 const ROWS: Rows = { ...brokerRequests, ...nameServerRequests, ...controllerRequests };
 
 type Name = keyof Rows;
-/** What follows the name: the text that completes "Cannot …", the header, and the body if any. */
+/** The arguments after the name: the text that completes "Cannot …", the header, and any body. */
 type Request<N extends Name> = Rows[N] extends { requestBody: { encode(value: infer B): Buffer } }
   ? [what: string, header: RequestHeader<Rows, N>, body: B]
   : [what: string, header: RequestHeader<Rows, N>];
@@ -55,7 +55,7 @@ export interface Link extends BodyOptions {
 export class Server {
   readonly link: Link;
   readonly address: string;
-  /** They apply to each single request. */
+  /** The limits apply to each single request. */
   readonly limits: CallOptions;
 
   constructor(link: Link, address: string, limits: CallOptions = {}) {
@@ -80,7 +80,7 @@ export class Server {
     return (await this.send(name, ...request)).read();
   }
 
-  /** Like `send`, but undefined for the answers that the row lists in `whenAbsent`. */
+  /** Like `send`, but returns undefined for the answers that the row lists in `whenAbsent`. */
   async findAnswer<N extends Name>(name: N, ...request: Request<N>) {
     const { whenAbsent = [] }: RequestRow = ROWS[name];
     const isAbsent = (code: number) => whenAbsent.some((one) => responseCodes[one] === code);
@@ -93,7 +93,7 @@ export class Server {
     }
   }
 
-  /** Like `ask`, but undefined for the answers that the row lists in `whenAbsent`. */
+  /** Like `ask`, but returns undefined for the answers that the row lists in `whenAbsent`. */
   async find<N extends Name>(name: N, ...request: Request<N>): Promise<Body<N> | undefined> {
     return (await this.findAnswer(name, ...request))?.read();
   }

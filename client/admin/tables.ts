@@ -18,7 +18,7 @@ const ENTRIES_PER_PAGE = 10_000;
 const OFFSETS_PER_PAGE = 2000;
 /** At most 13 MiB. */
 const NAMES_PER_PAGE = 50_000;
-/** Pages overlap by this share, so that entries that are deleted meanwhile do not hide others. */
+/** Pages overlap by this share, so that no entry is skipped if other entries are deleted meanwhile. */
 const OVERLAP = 1 / 10;
 
 interface PageRequest {
@@ -30,7 +30,7 @@ interface PageRequest {
 
 interface Page<V> {
   readonly entries: ReadonlyMap<string, V>;
-  /** The size of the whole table. Undefined from a server that knows no pages and sends all. */
+  /** The size of the whole table. Undefined if the server has no pages and sends everything. */
   readonly total: number | undefined;
   readonly dataVersion?: DataVersion;
 }

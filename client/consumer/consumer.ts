@@ -59,10 +59,10 @@ export class Consumer extends BaseConsumer {
   readonly #member: Member;
   readonly #options: ConsumerStartOptions;
   readonly #startPlace: StartPlace;
-  /** Handlers often use the consumer, which the application has only after `start`. */
+  /** Handlers wait for this, because they often use the consumer that `start` has yet to return. */
   readonly #started = Promise.withResolvers<void>();
   readonly #rebalancer: Rebalancer;
-  /** Bound of the default: the number of queues. */
+  /** The default store is a map with one entry for each queue. */
   readonly #ownOffsets: OffsetStore | undefined;
   readonly #end = new AbortController();
   readonly #timers: readonly Timer[];

@@ -62,7 +62,7 @@ function deliver(
   );
 }
 
-/** Hands a failed message back. While that is not possible, the handler gets it again. */
+/** Hands a failed message back. While that is not possible, the handler gets the message again. */
 async function redeliver(
   member: Member,
   failed: ReceivedMessage,

@@ -1,6 +1,6 @@
 /**
  * Runs the handlers of a consumer: in the order in which their messages arrived, and at most
- * `concurrency` at the same time. A handler that returns no promise costs none here.
+ * `concurrency` at the same time. If a handler returns no promise, the pool creates none.
  *
  * Bound: one pull for each queue.
  */
@@ -20,7 +20,7 @@ interface Job<T> {
 }
 
 export class HandlerPool<T> {
-  /** Those with messages that have not started. */
+  /** The jobs that have messages which have not started. */
   readonly #jobs: Job<T>[] = [];
   #free: number;
 
@@ -28,7 +28,7 @@ export class HandlerPool<T> {
     this.#free = concurrency;
   }
 
-  /** Resolves when all messages are finished; rejects as soon as `handle` fails for one. */
+  /** Resolves when all messages are finished; rejects as soon as `handle` fails for a message. */
   run(messages: readonly T[], handle: Handle<T>): Promise<void> {
     if (messages.length === 0) return Promise.resolve();
     const job: Job<T> = {

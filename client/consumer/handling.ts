@@ -8,7 +8,7 @@ import type { MemberOptions, MessageHandler } from './member-options.ts';
 
 const IN_PLACE_MS = 1000;
 
-/** `left`: the consumer has to give the message up, and that is no retry. */
+/** `left`: the consumer has to give the message up, which does not count as a retry. */
 export type Outcome = 'done' | 'failed' | 'left';
 
 /** The right to consume messages, which can end. */
@@ -24,9 +24,9 @@ export class Handling {
   readonly pool: HandlerPool<ReceivedMessage>;
   /** Undefined if the application has a handler. */
   readonly inbox: Inbox | undefined;
-  /** Calls the application, without a place in the pool. */
+  /** Calls the application directly, without waiting for room in the pool. */
   readonly call: MessageHandler;
-  /** Told when a loop, or the handler in an `attempt`, gets a message. */
+  /** Called when a loop, or the handler in an `attempt`, gets a message. */
   onGiven: ((message: ReceivedMessage) => void) | undefined;
   readonly #runtime: Runtime;
   readonly #inPlaceMs: number;

@@ -12,10 +12,10 @@ import type { ReceivedMessage } from '../messages/message.ts';
 import type { OpenSpan } from '../messages/tracing.ts';
 import { abortable } from '../session/abortable.ts';
 
-/** How long a loop may keep a message that the consumer has to give up. It may be calling `close`. */
+/** How long a loop may keep a message that the consumer has to give up. The loop may be in `close`. */
 const GRACE_MS = 10_000;
 
-/** With this, `offer` rejects for a message that no loop has finished when its signal is aborted. */
+/** The error of `offer` if the signal is aborted before a loop has finished the message. */
 export const LEFT = new Error('The message is left to the next consumer');
 
 export interface LoopOptions {

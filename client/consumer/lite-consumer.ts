@@ -1,4 +1,4 @@
-/** Consumes lite topics. They are popped in order, each like a queue of an ordered POP group. */
+/** Consumes lite topics. Each lite topic is popped in order, like a queue of an ordered POP group. */
 import { brokerRequests, type Command, clientRequests } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
@@ -20,7 +20,7 @@ export interface LiteConsumerOptions extends PoppingOptions {
   readonly onEvicted?: (liteTopic: string) => void;
 }
 
-/** A member of a group that subscribes to lite topics. The messages of each come in order. */
+/** A member of a group that subscribes to lite topics. Each lite topic is consumed in order. */
 export class LiteConsumer extends BaseConsumer {
   readonly #member: Member;
   readonly #options: LiteConsumerOptions;

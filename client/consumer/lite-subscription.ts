@@ -70,7 +70,7 @@ export class LiteSubscription {
     });
   }
 
-  /** Sends the whole list, unless the current connection to the broker group has had it. */
+  /** Sends the whole list, unless it was already sent on the current connection to the broker group. */
   async inform(brokerName: string): Promise<void> {
     const address = await this.#member.requireMaster({ topic: this.#topic, brokerName });
     const connection = await this.#member.session.remoting.connect(address);
@@ -96,7 +96,7 @@ export class LiteSubscription {
     return { action: 'COMPLETE_ADD', liteTopicSet: [...this.liteTopics] };
   }
 
-  /** A broker group that cannot be reached gets the whole list later, but that has no start place. */
+  /** A broker group that cannot be reached gets the whole list later, but without `startFrom`. */
   async #tellAll(order: Order): Promise<void> {
     const names = [...brokerNamesOf(this.#member, this.#topic)];
     const needsAll = order.offsetOption !== undefined;

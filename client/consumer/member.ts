@@ -51,7 +51,7 @@ export interface MemberKind {
   readonly filters: Readonly<Record<string, Filter>>;
   readonly startFrom: StartFrom;
   readonly queues?: () => QueueState[];
-  /** Returns whether it knows the broker's request. */
+  /** Returns whether the consumer knows this request of the broker. */
   readonly onNotice?: (command: Command) => boolean;
 }
 
@@ -98,7 +98,7 @@ export class Member {
   async join(): Promise<void> {
     const { group, session, subscriptions } = this;
     await Promise.allSettled(subscriptions.map(({ topic }) => session.routes.find(topic)));
-    // Before the heartbeat, so that a wrong filter does not disturb the other members.
+    // Checked before the heartbeat, so that a wrong filter does not disturb the other members.
     await Promise.all(subscriptions.map((one) => requireUsableFilter(session, group, one)));
     await session.heartbeat();
   }
@@ -119,7 +119,7 @@ export class Member {
     if (isLasting(error)) this.#warning.raise({ group: this.group, problem: error.message });
   };
 
-  /** The route gives the address, because the one in a message may belong to another broker by now. */
+  /** Uses the route, because the address in a message may belong to another broker by now. */
   async requireMaster({ topic, brokerName }: Place): Promise<string> {
     const route = await this.session.routes.find(topic);
     const address = route && findMaster(route, brokerName);

@@ -16,7 +16,7 @@ import { type Subscription, wants } from './subscription.ts';
 /** The pauses before the retries, as for messages that are handed back. */
 const RETRY_SECONDS = [10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600];
 const LAST_RETRY_SECONDS = 7200;
-/** After this time the group gets the messages that a run has left. */
+/** The messages that a run has not consumed become visible to the group after this time. */
 const LEFT_MS = 100;
 const SETTLE_AGAIN_MS = 500;
 
@@ -83,7 +83,7 @@ export class PopRun implements Hold {
     return this.#settle('nack', receipt, () => receipt.giveBack(delayMs, false));
   }
 
-  /** Asks again while the broker group may come back in time: handles outlive a failover. */
+  /** Retries while the broker group may come back in time, since receipt handles outlive a failover. */
   async #settle(how: 'ack' | 'nack', receipt: Receipt, ask: () => Promise<void>): Promise<boolean> {
     const { member } = this.#parts;
     for (;;) {

@@ -34,11 +34,11 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
     const { properties, queueId, queueOffset: offset } = stored;
     const retry = retryFlagOf(stored.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // A retried message brings its handle. Other messages may have the handle of an earlier pop.
+    // A retried message carries its own handle. Other messages may carry the handle of an earlier pop.
     const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle =
       brought?.popMs === pop.popMs ? brought : { ...pop, startOffset, retry, queueId, offset };
-    // Ordered messages come again in place, so their count is not in the record.
+    // Ordered messages are retried in place, so the record does not have their number of retries.
     const count = counts.get(`${handle.retry} qo${queueId}%${offset}`);
     return {
       message: { ...stored, topic, reconsumeTimes: count || stored.reconsumeTimes },
@@ -47,7 +47,7 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
   });
 }
 
-/** Messages and handles get the offsets in their lite topics, not those in the parent. */
+/** Messages and handles get the offsets in their lite topics, not the offsets in the parent. */
 export function readLitePopped({ brokerName }: Place, { body, header }: PopAnswer): Popped[] {
   const pop = { ...termsOf(brokerName, header), reviveQueueId: ORDERED_REVIVE_QUEUE };
   const counts = entriesOf(header.orderCountInfo);

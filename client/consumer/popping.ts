@@ -1,6 +1,6 @@
 /**
- * Pops from every broker group of the subscribed topics, starts a run (`pop-run.ts`) for what comes,
- * and keeps the messages of the runs invisible. Errors do not end it, because brokers come back.
+ * Pops from every broker group of the topics, starts a run (`pop-run.ts`) for the messages that come,
+ * and keeps them invisible. Errors do not end the popping, because brokers come back.
  *
  * Bound: a broker group is asked for more only while fewer than `concurrency` of its runs are open.
  */
@@ -90,7 +90,7 @@ export class Popping {
   readonly #clock: Clock;
   readonly #invisibleMs: number;
   readonly #sources = new Map<string, Source>();
-  /** By the properties of the message, which its copies for retries share. */
+  /** Keyed by the properties object of the message, which its copies for retries share. */
   readonly #receipts = new WeakMap<object, Receipt>();
   #timers: readonly Timer[] = [];
   #isStopping = false;
@@ -131,7 +131,7 @@ export class Popping {
     for (const { lanes } of this.#sources.values()) lanes.get(lane)?.interrupt(reason);
   }
 
-  /** A pop cannot be taken back. Open ones go on during the wait, and their messages are given back. */
+  /** A pop cannot be cancelled. Open pops continue during the wait, and their messages are given back. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     for (let runs = this.#runs(); runs.length > 0; runs = this.#runs()) {
@@ -257,7 +257,7 @@ export class Popping {
     }
   }
 
-  /** Renews invisible times when half of them has passed, and ends the runs that are too late. */
+  /** Renews an invisible time when half of it has passed, and ends the runs that are too late. */
   #watch(): void {
     for (const run of this.#runs()) {
       if (!run.isHeld) run.interrupt('The invisible time has ended');

@@ -4,10 +4,10 @@
  * least once).
  */
 export class Progress {
-  /** The offsets of the last pull, ascending. Those before `#first` are done. */
+  /** The offsets of the last pull, ascending. The offsets before index `#first` are done. */
   #offsets: readonly number[] = [];
   #first = 0;
-  /** Those after it that are done too. */
+  /** The offsets after `#first` that are done too. */
   readonly #early = new Set<number>();
   #next: number;
 

@@ -20,7 +20,7 @@ export const EMPTY_POPS = [
 const RETRY_MS = 1000;
 const STANDBY_MS = 100;
 
-/** The route is looked up after this pause. */
+/** The pause after a failed pull, before the route is looked up again. */
 export function pauseMsAfter(error: unknown): number {
   return isStandbyRefusal(error) ? STANDBY_MS : RETRY_MS;
 }

@@ -63,10 +63,10 @@ export interface QueueConsumerParts {
   readonly queue: MessageQueue;
   readonly subscription: Subscription;
   readonly startPlace: StartPlace;
-  /** The first pull waits for it. */
+  /** The first pull waits for this promise. */
   readonly started: Promise<void>;
   readonly batchMessages: number | undefined;
-  /** Offsets by queue. On the broker, the members would overwrite each other's offsets. */
+  /** Offsets by queue, kept here because members would overwrite each other's offsets on the broker. */
   readonly ownOffsets: OffsetStore | undefined;
   readonly lock: QueueLock | undefined;
   /** Resolves when each message is done, or is left because the signal was aborted. */
@@ -115,7 +115,7 @@ export class QueueConsumer {
     };
   }
 
-  /** Sends the group's offset to the broker. Also an unchanged one: a new master may lack it. */
+  /** Sends the group's offset to the broker, even if it is unchanged: a new master may lack it. */
   async commit(): Promise<void> {
     const { session, group, queue, lock, ownOffsets } = this.#parts;
     const progress = this.#progress;
@@ -237,7 +237,7 @@ export class QueueConsumer {
       },
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `pull from "${queue.topic}"`,
-      // The broker then works while the messages of other queues are handled.
+      // An urgent pull lets the broker work while the messages of other queues are handled.
       isUrgent: isLarge,
       timeoutMs: PULL_TIMEOUT_MS,
       signal: this.#hold.signal,

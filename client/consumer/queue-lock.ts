@@ -1,7 +1,7 @@
 /**
  * The broker's lock on one queue, which lets one member of a group consume it. A broker keeps a lock
- * for 60 s after its last renewal. The member trusts it for half of that, as Java's does, and only
- * while its connection lasts: a broker that restarts forgets its locks. A new master has them,
+ * for 60 s after its last renewal. The member trusts it for half of that, like Java's client, and only
+ * while its connection lasts: a broker that restarts forgets its locks. A new master keeps the locks,
  * so the member also releases a lock that it no longer trusts.
  */
 import { lockAnswer, lockRequest } from '../../protocol/bodies/mod.ts';
@@ -21,7 +21,7 @@ const RETRY_MS = 1000;
 
 const { LOCK_BATCH_MQ, UNLOCK_BATCH_MQ } = brokerRequests;
 
-/** A connection's listeners cannot be removed, so it gets one for all its locks. */
+/** A connection's listeners cannot be removed, so each connection gets one listener for all locks. */
 const locksByConnection = new WeakMap<ClientConnection, Set<QueueLock>>();
 
 interface Grant {
@@ -35,7 +35,7 @@ export class QueueLock implements Hold {
   readonly #queue: MessageQueue;
   readonly #clock: Clock;
   readonly #closed: AbortSignal;
-  /** Until then a broker may keep the lock for this member. */
+  /** Until this time, a broker may keep the lock for this member. */
   #keptUntilMs = Number.NEGATIVE_INFINITY;
   #work = new AbortController();
   #grant: Grant | undefined;
@@ -50,7 +50,7 @@ export class QueueLock implements Hold {
     this.#clock = member.session.runtime.clock;
   }
 
-  /** Aborted when the lock may be lost, and by `interrupt`. Each `acquire` makes a new one. */
+  /** Aborted when the lock may be lost, and by `interrupt`. Each `acquire` makes a new signal. */
   get signal(): AbortSignal {
     return this.#work.signal;
   }
@@ -78,7 +78,7 @@ export class QueueLock implements Hold {
     this.#work.abort(reason);
   }
 
-  /** Tries until a master confirms it, but only once if the consumer is closed. */
+  /** Tries until a master confirms the release, but only once if the consumer is closed. */
   async release(): Promise<void> {
     this.#lose();
     // A renewal that arrives after the release would take the lock again.

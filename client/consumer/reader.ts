@@ -128,7 +128,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     await requireUsableFilter(this.#session, TOOLS_GROUP, this.#subscription);
     const place = new StartPlace(this.#session, startFrom);
     const offsets = await Promise.all(
-      // The reading of a queue tries again, and reports the error.
+      // After an error, the queue's reading loop tries again and reports the error.
       queues.map((queue) => unlessRefused(this.#firstOffset(queue, place))),
     );
     if (this.#end.signal.aborted) return;

@@ -23,7 +23,7 @@ export interface RebalancerParts {
   readonly subscriptions: readonly Subscription[];
   /** Whether this member consumes every queue, whatever other members there are. */
   readonly isBroadcasting: boolean;
-  /** Once it is aborted, no rebalance and no queue is started. */
+  /** Once this signal is aborted, no rebalance and no queue is started. */
   readonly signal: AbortSignal;
   /** Gets the errors that keep this member from finding its share. */
   readonly onError: (error: unknown) => void;

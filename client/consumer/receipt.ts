@@ -1,6 +1,6 @@
 /**
- * A popped message, which its broker hides from the group for a time. Each change of that time gives
- * a new receipt handle, and the former one silently does nothing. So its requests run one at a time.
+ * A popped message, which its broker hides from the group for a time. Each change of that time gives a
+ * new receipt handle, and the old handle silently does nothing. So requests run one at a time.
  */
 import {
   brokerRequests,
@@ -19,9 +19,9 @@ const { ACK_MESSAGE, CHANGE_MESSAGE_INVISIBLETIME } = brokerRequests;
 
 export class Receipt {
   readonly message: ReceivedMessage;
-  /** Whether the consumer is done with it. Nothing extends it then. */
+  /** Whether the consumer is done with the message. Its invisible time is then not extended. */
   isSettled = false;
-  /** Whether a handler or a loop has got it. */
+  /** Whether a handler or a loop has received the message. */
   isGiven = false;
   readonly #member: Member;
   readonly #clock: Clock;
@@ -38,7 +38,7 @@ export class Receipt {
     this.#hiddenUntilMs = this.#clock.monotonicMs() + invisibleMs;
   }
 
-  /** Until the broker may deliver the message again. */
+  /** The time until the broker may deliver the message again. */
   get leftMs(): number {
     return this.#hiddenUntilMs - this.#clock.monotonicMs();
   }
@@ -55,7 +55,7 @@ export class Receipt {
     });
   }
 
-  /** The message comes again after `delayMs`. With `suspend`, that is no retry. */
+  /** The message comes again after `delayMs`. With `suspend`, this does not count as a retry. */
   giveBack(delayMs: number, suspend: boolean): Promise<void> {
     this.isSettled = true;
     return this.#turns.run(() => this.#change(delayMs, suspend));

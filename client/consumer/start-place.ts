@@ -34,7 +34,7 @@ export class StartPlace {
         : await remoting.request(address, SEARCH_OFFSET_BY_TIMESTAMP, {
             header: { ...header, timestamp: from.getTime() },
           });
-    // An end that is learned after `start` may lie behind messages that were sent since.
+    // An end offset that is learned after `start` may skip messages that were sent since.
     if (from !== this.#from) return this.offsetIn(queue, address);
     return found.offset ?? 0;
   }

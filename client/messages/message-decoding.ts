@@ -59,7 +59,7 @@ interface ShownHost {
   readonly idAt: (logOffset: number) => string;
 }
 
-/** Shared by all answers: each is decoded in one step. */
+/** All answers can share this list, because each answer is decoded in one synchronous step. */
 const storedProperties = new PropertyList();
 const shownHosts = new WeakMap<Host, ShownHost>();
 
@@ -67,7 +67,7 @@ class AnswerDecoder {
   readonly #brokerName: string;
   readonly #decompresses: boolean;
   readonly #record = new RecordView();
-  /** Of the previous record. */
+  /** The values of the previous record. */
   #topic = '';
   #born: ShownHost | undefined;
   #store: ShownHost | undefined;

@@ -29,9 +29,9 @@ export interface EncodedMessage {
 }
 
 export interface EncodingOptions {
-  /** For messages without an id. */
+  /** Generates ids for messages that have none. */
   readonly keys: UniqueKeys;
-  /** Whether brokers are asked to store it once, however often it is sent. */
+  /** Whether brokers are asked to store the message once, however often it is sent. */
   readonly isIdempotent: boolean;
 }
 

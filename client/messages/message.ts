@@ -16,7 +16,7 @@ export interface OutgoingMessage {
   readonly keys?: string | readonly string[];
   /**
    * The message group of a FIFO message, for gRPC consumers. Send all messages of a message group to
-   * the same queue, such as that of `queueFor`.
+   * the same queue, such as the one from `queueFor`.
    */
   readonly messageGroup?: string | undefined;
   /**
@@ -54,7 +54,7 @@ export interface OutgoingMessage {
 export interface ReceivedMessage extends MessageQueue {
   /** The original body, decompressed. */
   readonly body: Buffer;
-  /** Only for tools: why the body cannot be decompressed. It is then given as it is stored. */
+  /** Only for tools: why the body cannot be decompressed. `body` then has the stored bytes. */
   readonly bodyError?: string;
   /** Only with `bodies: 'stored'`: `body` is still compressed, as these bits of the system flag say. */
   readonly compression?: number;

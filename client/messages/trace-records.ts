@@ -23,14 +23,14 @@ export interface SentRecord {
   readonly isSuccess: boolean;
 }
 
-/** A consumer has begun to consume the message; `requestId` leads to its end. */
+/** A consumer has begun to consume the message; `requestId` links to the record of the end. */
 export interface ConsumeStartedRecord {
   readonly kind: 'begun';
   readonly timestamp: number;
   readonly group: string;
   readonly messageId: string;
   readonly requestId: string;
-  /** How often it was tried before. */
+  /** How often the message was tried before. */
   readonly retries: number;
 }
 
@@ -104,7 +104,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
       messageId: id,
       storeHost: host,
       costMs: Number(cost),
-      // The offset id may be missing before it.
+      // The offset id, which comes before this field, may be missing.
       isSuccess: (rest[1] ?? rest[0]) !== 'false',
     }),
   },

@@ -43,13 +43,13 @@ export interface OpenTelemetry {
 
 /** A span that has begun. */
 export interface OpenSpan {
-  /** The context in which it is the current span. */
+  /** The context in which this span is the current span. */
   readonly context: unknown;
   readonly succeed: (attributes?: Attributes) => void;
   readonly fail: (error: unknown) => void;
 }
 
-/** Adds the context of a send to a message that has none yet. */
+/** Adds the context of a send to a message that has no context yet. */
 export type Stamp = <M extends OutgoingMessage>(message: M) => M;
 
 /** `nack` asks for another delivery, `reject` for a dead letter. */

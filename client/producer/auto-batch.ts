@@ -1,9 +1,9 @@
 /**
- * Sends the messages of one turn of the event loop in batches. No timer delays them, and a message
- * goes at once if no other is under way. Each keeps its own id and result.
+ * Sends the messages of one turn of the event loop in batches. No timer delays them, and a message goes
+ * at once if no other is under way. Each message keeps its own id and result.
  *
  * The queues of a topic still get equal shares, and a queue gets its messages in the order of the
- * calls: a message that cannot be in a batch first flushes those before it.
+ * calls: a message that cannot be in a batch first flushes the messages before it.
  *
  * Bound: the messages of one turn.
  */
@@ -18,7 +18,7 @@ import type { Sender, SendOptions } from './sender.ts';
 const BATCH_BYTES_MAX = 128 * 1024;
 /** In characters, so that even in UTF-8 no broker refuses a batch for one message's properties. */
 const PROPERTIES_LENGTH_MAX = 8192;
-/** After a broker has refused a batch as such, messages go one by one for this long. */
+/** After a broker has refused a batch for being a batch, messages go one by one for this long. */
 const REFUSED_MS = 60_000;
 
 interface Waiting {
@@ -109,7 +109,7 @@ function isPlain(message: OutgoingMessage, payload: SendPayload): boolean {
   return message.waitForStore !== false && message.messageGroup === undefined && !hasDelay(message);
 }
 
-/** At most `endMax`, and after at least one message. */
+/** The end of the batch that begins at `start`: at most `endMax`, and after at least one message. */
 function endOfBatch(waiting: readonly Waiting[], start: number, endMax: number): number {
   let bytes = 0;
   for (let at = start; at < endMax; at++) {

@@ -68,7 +68,7 @@ export class BrokerFaults {
     }
   }
 
-  /** The same for oneway requests, whose success does not prove that the broker is alive. */
+  /** Like `trackCall` for oneway requests, whose success does not prove that the broker is alive. */
   async trackOneway(address: string, sending: Promise<void>): Promise<void> {
     try {
       await sending;

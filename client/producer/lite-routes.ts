@@ -1,12 +1,12 @@
 /**
  * Chooses the broker group of a lite topic, as a proxy does. A group that vanishes from the route keeps
- * its lite topics for a while: on another group, their new messages would overtake those that wait.
+ * its lite topics for a while: on another group, new messages would overtake waiting ones.
  */
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 import { type QueueRoute, queueForKey, type TopicRoute } from '../session/route.ts';
 
-/** From the last send whose route had the group. */
+/** Counts from the last send whose route had the group. */
 const ABSENCE_MS_MAX = 600_000;
 
 interface Seen {
@@ -27,7 +27,7 @@ export class LiteRoutes {
     return this.queueFor(route, liteTopic)?.brokerName;
   }
 
-  /** The same rule keeps the queue of a message group. */
+  /** The queue of a message group is chosen by the same rule. */
   queueFor(route: TopicRoute, key: string): MessageQueue | undefined {
     const ms = this.#clock.monotonicMs();
     const groups = this.#seen.get(route.topic) ?? new Map<string, Seen>();

@@ -20,9 +20,7 @@ const { RECALL_MESSAGE } = brokerRequests;
 const NO_OPTIONS: SendOptions = {};
 
 export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
-  /**
-   * A message that is sent again because its answer was lost is stored once, by Gantry's brokers.
-   */
+  /** Gantry's brokers store a message only once if it is sent again after a lost answer. */
   readonly idempotent?: boolean;
   /**
    * Whether messages that are sent in the same turn of the event loop share requests; true if
@@ -151,7 +149,7 @@ export class Producer implements AsyncDisposable {
     return this.close();
   }
 
-  /** Apart from `send`, which then makes no closure. */
+  /** A separate method, so that `send` creates no closure. */
   #sendTraced(message: OutgoingMessage, options: SendOptions): Promise<SendResult> {
     return this.#session.sendTraced([message], (stamp) => this.#send(stamp(message), options));
   }

@@ -1,4 +1,4 @@
-/** Selects the queue for a message: the queues take turns, except those that should be avoided. */
+/** Selects the queue for a message. The queues take turns, except queues that should be avoided. */
 import type { Random } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 

@@ -63,7 +63,7 @@ export class Requests {
     }
   }
 
-  /** Takes a reply. A late or second one is dropped. False for any other request of a broker. */
+  /** Takes a reply, and drops a late or second reply. Returns false for any other request. */
   onRequest({ body, code, fields }: Command): Buffer | false {
     if (code !== clientRequests.PUSH_REPLY_MESSAGE_TO_CLIENT.code) return false;
     const properties = parseProperties(fields['properties'] ?? '');

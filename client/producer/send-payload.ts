@@ -19,7 +19,7 @@ export interface SendPayload {
   readonly sysFlag: number;
   readonly flag: number;
   readonly isBatch: boolean;
-  /** The id that the application chose. It may use the id again, not knowing of this send. */
+  /** The id that the application chose. It may reuse the id if it does not know about this send. */
   readonly givenId: string | undefined;
   readonly liteTopic?: string | undefined;
   /** Whether a reply is expected. The broker must then know the producer first. */

@@ -59,7 +59,7 @@ export class SendRetries {
     this.#left = triesMax;
   }
 
-  /** Whether this try is the last one, provided that the message is sent. */
+  /** Whether this try is the last, provided that it reaches a broker. */
   get isLast(): boolean {
     return this.#left <= 1;
   }

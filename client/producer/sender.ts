@@ -106,12 +106,12 @@ export class Sender {
     });
   }
 
-  /** The sends that have not ended. */
+  /** The number of sends that have not ended. */
   get running(): number {
     return this.#running;
   }
 
-  /** By the last known route; 0 if there is none. */
+  /** The number of queues in the last known route; 0 if there is no route. */
   countQueues(topic: string): number {
     const route = this.#session.routes.peek(topic);
     return route === undefined ? 0 : this.#queuesOf(route).length;
@@ -302,7 +302,7 @@ export class Sender {
     throw noMaster(topic, brokerName);
   }
 
-  /** Whether the broker answers. If it does not, its group may have another master by now. */
+  /** Whether the broker answers. If not, its group may have another master by now. */
   async #answers(address: string): Promise<boolean> {
     const isAlive = await this.#session.answers(address);
     if (!isAlive) this.#session.routes.refreshAllWith(address);

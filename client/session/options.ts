@@ -15,7 +15,7 @@ export interface ClientOptions {
   readonly nameServers: string | readonly (string | Address)[];
   /** The address of this machine as others see it. Part of the client's id and of message ids. */
   readonly host?: string;
-  /** Distinguishes clients on one machine; random if absent. Two clients must not share it. */
+  /** Distinguishes clients on one machine; random if absent. Must be unique for each client. */
   readonly instanceName?: string;
   /**
    * A name in the client's id, such as the version of a service: `HOST@INSTANCE@LABEL`. Many clients

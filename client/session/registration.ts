@@ -10,7 +10,7 @@ import { mastersOf } from './route.ts';
 import type { Session } from './session.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** A look costs no request while all topics exist and all their masters know the producer. */
+/** A check makes no request while all topics exist and all their masters know the producer. */
 const LOOK_MS = 1000;
 
 export class Registration {
@@ -26,13 +26,13 @@ export class Registration {
     this.#topics = new Set(topics);
   }
 
-  /** Rejects only if a broker refuses the user. What cannot be reached is tried at the next look. */
+  /** Rejects only if a broker refuses the user. Unreachable servers are tried at the next check. */
   async start(): Promise<void> {
     await this.#look();
     this.#keepLooking();
   }
 
-  /** Registers for one more topic, and does not wait for that. */
+  /** Registers for one more topic, without waiting for the result. */
   add(topic: string): void {
     if (this.#topics.has(topic)) return;
     this.#topics.add(topic);

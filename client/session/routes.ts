@@ -10,7 +10,7 @@ import type { NameServers } from './name-servers.ts';
 import { findMaster, groupsThatLostMaster, type TopicRoute } from './route.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** The first pause between lookups while a master is missing, and how much longer the next one is. */
+/** The first pause between lookups while a master is missing, and the growth of further pauses. */
 const MASTER_PAUSE_MS = 200;
 const MASTER_PAUSE_GROWTH = 1.5;
 
@@ -85,7 +85,7 @@ export class Routes {
 
   /**
    * Refreshes the route at growing intervals until the groups have a master again. Stops when the
-   * interval reaches that of the regular lookups, because a master is then not expected soon.
+   * interval is as long as the regular one, because a master is then not expected soon.
    */
   async #awaitMasters(topic: string, groups: readonly string[]): Promise<void> {
     const { signal } = this.#end;

@@ -95,7 +95,7 @@ export class Session {
     });
   }
 
-  /** Sends a heartbeat to every broker in use. Unreachable brokers get the next one. */
+  /** Sends a heartbeat to every broker in use. Unreachable brokers get the next heartbeat. */
   async heartbeat(): Promise<void> {
     const beat = this.#heartbeatData();
     if (beat === undefined) return;
@@ -131,7 +131,7 @@ export class Session {
     }
   }
 
-  /** A request of a group's member: on a new connection it follows a heartbeat. */
+  /** Sends a request as a group's member. On a new connection, a heartbeat is sent first. */
   async ask<Q, A>(
     address: string,
     row: TypedRow<Q, A>,

@@ -29,10 +29,10 @@ export type TransactionChecker<D extends Decision = Decision> = (
 export interface CheckOptions<D extends Decision = Decision> {
   /** Only for producers with this checker: brokers may ask any member of the group. */
   readonly group: string;
-  /** All topics that it sends to. Their brokers can ask it even before its first send. */
+  /** All topics that the producer sends to. Their brokers can ask it even before its first send. */
   readonly topics: readonly string[];
   /**
-   * Finds out how a transaction ended, also one of another process of the group. It must say
+   * Finds out how a transaction ended, even one begun by another process of the group. Must return
    * `unknown` while that process may still commit. An error counts as `unknown`.
    */
   readonly checker: TransactionChecker<D>;
@@ -102,7 +102,7 @@ export class Checks {
     if (newest !== undefined) this.#answer(newest, message, decision);
   }
 
-  /** The checker would find no trace of these transactions, and might roll them back. */
+  /** False for transactions of which the checker would find no trace, and which it might roll back. */
   #mayDecide({ topic, messageId, properties }: ReceivedMessage): boolean {
     const { log } = this.#runtime;
     const { group, topics } = this.#options;
@@ -154,7 +154,7 @@ export class Checks {
   #answer({ header, connection }: Check, message: ReceivedMessage, decision: Decision): void {
     if (decision === 'unknown') return;
     const fields = END_TRANSACTION.request.encode({
-      // Not the half topic that the check names: the user has permissions for this one.
+      // The real topic, for which the user has permissions; not the half topic that the check names.
       topic: message.topic,
       producerGroup: this.#options.group,
       tranStateTableOffset: header.tranStateTableOffset,

@@ -27,7 +27,7 @@ type RefusedField = keyof typeof refusedFields;
 
 export type TransactionMessage = Omit<OutgoingMessage, RefusedField>;
 
-/** Throws a `Failure` if the message cannot be that of a transaction. */
+/** Throws a `Failure` if the message cannot be sent in a transaction. */
 export function halfPayloadOf(
   message: OutgoingMessage,
   { group, topics }: { readonly group: string; readonly topics: readonly string[] },
@@ -37,7 +37,7 @@ export function halfPayloadOf(
   if (problem !== undefined) {
     throw new Failure('IllegalMessage', `Cannot begin a transaction: ${problem}`);
   }
-  // Brokers end all copies of a half message together, so it need not ask to be stored once.
+  // Brokers end all copies of a half message together, so the send need not be idempotent.
   const payload = payloadOf(message, { keys, isIdempotent: false });
   const properties = parseProperties(payload.properties)
     .set(PROPERTY.TRANSACTION, 'true')

@@ -75,9 +75,9 @@ export class TransactionProducer implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the masters of the topics know the producer; those that cannot be reached learn
-   * of it later. Rejects with a `Failure` if an option is wrong, and with a `RemoteRefusal` if a
-   * broker refuses the user.
+   * Resolves when the masters of the topics know the producer; unreachable masters learn of it later.
+   * Rejects with a `Failure` if an option is wrong, and with a `RemoteRefusal` if a broker refuses the
+   * user.
    */
   static async start<const D extends Decision>(
     options: TransactionProducerOptions<D>,
@@ -133,8 +133,8 @@ export class TransactionProducer implements AsyncDisposable {
   }
 
   /**
-   * Waits for the sends that have begun, so a local transaction must not wait for it. Transactions
-   * that stay open are left to the other producers of the group, and to later ones.
+   * Waits for the sends that have begun, so a local transaction must not await `close`. Transactions
+   * that stay open are left to the group's other producers, present or future.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close();
@@ -163,7 +163,7 @@ export class TransactionProducer implements AsyncDisposable {
     return { ...result, isConfirmed: error === undefined, error };
   }
 
-  /** If a half message is lost, no broker asks about it. So it must be safe before any work is done. */
+  /** No broker asks about a lost half message, so the message must be safe before any work is done. */
   async #storeHalf(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     const half = await this.#parts.sender.send(payload, options);
     if (half.status === 'SEND_OK') return half;
@@ -185,7 +185,7 @@ export class TransactionProducer implements AsyncDisposable {
   }
 }
 
-/** Also for programs without types. */
+/** Checks at run time, for programs without types. */
 function requireOptions({ group, topics, checker }: Partial<TransactionProducerOptions>): void {
   if (typeof group !== 'string') throw missing('group', 'a name that only this application uses');
   if (!Array.isArray(topics) || topics.length === 0) {

@@ -1,4 +1,4 @@
-/** Questions to one broker about one group and its clients. None of them creates a group. */
+/** Questions to one broker about one group and its clients. No question creates a group. */
 import type { CanaryState, ConsumeResult, PopGroupState } from '../../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
 import { RemoteRefusal } from '../../../remoting/mod.ts';
@@ -22,13 +22,13 @@ export interface QueueTimes {
   readonly queueId: number;
   /** Store time of the first message; negative if there is none. */
   readonly firstTimestamp: number;
-  /** Age of the message at the group's offset, by the broker's clock; wrong if it has expired. */
+  /** The age of the message at the group's offset, by the broker's clock; wrong if the message expired. */
   readonly lagMs: number;
 }
 
 export interface ConnectedProducer extends GroupMember {
   readonly group: string;
-  /** Its last heartbeat. */
+  /** The time of the producer's last heartbeat. */
   readonly lastSeenTimestamp: number;
 }
 
@@ -59,7 +59,7 @@ export async function progress(
   topic?: string,
 ): Promise<ConsumerProgress> {
   const what = `read the progress of group "${group}"`;
-  // For static topics too, the offsets are then those of the queues of this broker.
+  // With `lo: false`, even a static topic gives the offsets of this broker's own queues.
   const header = { consumerGroup: group, topic, lo: false };
   const stats = await broker.find('GET_CONSUME_STATS', what, header);
   const queues = Array.from(stats?.offsetTable ?? [], ([queue, offsets]) => {
@@ -84,13 +84,13 @@ export async function queueTimes(
   }));
 }
 
-/** What the group has in flight; undefined if the broker does not tell, as a Java broker. */
+/** What the group has in flight; undefined if the broker does not report it, like a Java broker. */
 export function findPopState(broker: Server, group: string): Promise<PopGroupState | undefined> {
   const what = `read the POP state of "${group}"`;
   return broker.ask('GET_POP_STATE', what, { consumerGroup: group }).catch(ignoreRefusal);
 }
 
-/** Undefined if the broker has no canaries, as a Java broker or an older Gantry. */
+/** Undefined if the broker does not support canaries, like a Java broker or an older Gantry. */
 export function findCanaryState(broker: Server, group: string): Promise<CanaryState | undefined> {
   return broker.find('GET_CANARY_STATE', `read the canary of "${group}"`, { consumerGroup: group });
 }

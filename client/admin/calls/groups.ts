@@ -61,7 +61,7 @@ export async function deleteGroup(broker: Server, group: string, how?: Deletion)
   await broker.send('DELETE_SUBSCRIPTIONGROUP', `delete group "${group}"`, header);
 }
 
-/** Like `deleteGroup` in one request, which RocketMQ knows since 5.5.1. */
+/** Like `deleteGroup` for several groups in one request. RocketMQ supports it since 5.5.1. */
 export async function deleteGroups(
   broker: Server,
   groups: readonly string[],
@@ -129,7 +129,7 @@ export async function beginAt(broker: Server, queue: GroupQueue, at: Target): Pr
   const commit = () => broker.send('UPDATE_CONSUMER_OFFSET', what, header);
   // A broker that does not take the offset answers with success and a remark.
   if ((await commit()).remark === '') return;
-  // After a loss, it takes any offset from a connection that has asked for the start of the queue.
+  // After a loss, the broker takes any offset from a connection that has asked for the queue's start.
   await broker.send('GET_MIN_OFFSET', what, { topic, queueId });
   const { command, remark } = await commit();
   if (remark !== '') throw new RemoteRefusal(what, command);

@@ -6,14 +6,14 @@ const LISTED = 10;
 
 export interface LiteParent {
   readonly liteTopicCount: number;
-  /** 0 if its lite topics do not expire. */
+  /** 0 if the topic's lite topics do not expire. */
   readonly expirationMinutes: number;
-  /** The groups that are bound to it. */
+  /** The groups that are bound to the topic. */
   readonly groups: readonly string[];
 }
 
 export interface LiteTopicState {
-  /** Whether producers send its messages to this broker now. */
+  /** Whether producers send this lite topic's messages to this broker now. */
   readonly isOwner: boolean;
   readonly offsetMin: number;
   /** 0 if the broker does not have the lite topic. */
@@ -27,7 +27,7 @@ export interface LiteClientQuery {
   readonly parentTopic: string;
   readonly group: string;
   readonly clientId: string;
-  /** How many of its lite topics to name; 1,000 if absent. */
+  /** How many of the client's lite topics to name; 1,000 if absent. */
   readonly count?: number | undefined;
 }
 
@@ -39,9 +39,9 @@ export interface LiteClientState {
 }
 
 export interface LiteLagQuery {
-  /** Only in this one. */
+  /** Only the lag in this lite topic. */
   readonly liteTopic?: string | undefined;
-  /** How many of the largest, and how many of the oldest, to name; 10 if absent. */
+  /** How many of the largest and of the oldest lags to name; 10 if absent. */
   readonly count?: number | undefined;
 }
 
@@ -53,11 +53,11 @@ export interface LiteTopicLag {
   readonly oldestTimestamp: number;
 }
 
-/** In the lite topics to which the group has subscribed, or in which it has an offset. */
+/** A group's lag in the lite topics to which it subscribes, or in which it has an offset. */
 export interface LiteLag {
   readonly lag: number;
   readonly oldestTimestamp: number;
-  /** Those with the most unread messages, and those with the oldest. */
+  /** The lite topics with the most unread messages, and with the oldest. */
   readonly liteTopics: readonly LiteTopicLag[];
 }
 

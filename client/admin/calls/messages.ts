@@ -20,13 +20,13 @@ const BODIES_BYTES_MAX = 67_108_864;
 export interface OffsetRange {
   readonly from: number;
   readonly to: number;
-  /** Only its first so many messages. In a compacted queue, not every offset has one. */
+  /** At most this many messages. In a compacted queue, not every offset has a message. */
   readonly count?: number;
 }
 
 /**
- * The messages of a queue, in order. Those that have expired are left out. Rejects with a
- * `RemoteRefusal` if the broker cannot load one now.
+ * The messages of a queue, in order, without expired messages. Rejects with a `RemoteRefusal` if the
+ * broker cannot load a message now.
  */
 export async function* messages(
   broker: Server,
@@ -76,7 +76,7 @@ export async function offsetByTime(
   return (await broker.send('SEARCH_OFFSET_BY_TIMESTAMP', what, header)).header.offset ?? 0;
 }
 
-/** Where the broker's queue says that the message at `offset` is in the log. */
+/** The log offset of the message at `offset`, according to the broker's consume queue. */
 export async function findLogOffset(
   broker: Server,
   { topic, queueId }: MessageQueue,
@@ -100,7 +100,7 @@ export async function resumeTransactionCheck(
   await broker.send('RESUME_CHECK_HALF_MESSAGE', what, { topic, msgId: id });
 }
 
-/** Not by `send`, because a pull has further outcomes whose headers matter. */
+/** Does not use `send`, because a pull has further outcomes whose headers matter. */
 async function pull(
   { address, limits, link }: Server,
   { topic, brokerName, queueId }: MessageQueue,
@@ -125,7 +125,7 @@ async function pull(
     what,
     ...limits,
   });
-  // The queue has this message, so "nothing new" is not its end.
+  // The queue has this message, so "nothing new" does not mean that the queue has ended.
   if (code === PULL_NOT_FOUND && header.nextBeginOffset === offset && offset < header.maxOffset) {
     const remark = `${brokerName} cannot load offset ${offset} of queue ${queueId} now; its tiered storage may be failing. Try again later`;
     throw new RemoteRefusal(what, { ...command, code: responseCodes.SYSTEM_BUSY, remark });

@@ -11,7 +11,7 @@ type Changes = Readonly<Record<string, string>>;
 export interface Rates {
   /** Over the last minute. */
   readonly perSecond: number;
-  /** Since the broker's start, if that was less than a day ago. */
+  /** The count since the broker's start, if that was less than a day ago. */
   readonly lastDay: number;
 }
 

@@ -1,4 +1,4 @@
-/** Asks one broker about the two sites of its group, and changes which of them is the primary. */
+/** Asks one broker about the two sites of its group, and changes which site is the primary. */
 import type { LostTail, SiteStatus } from '../../../protocol/bodies/mod.ts';
 import type { Server } from '../server.ts';
 
@@ -9,7 +9,7 @@ export function findStatus(broker: Server): Promise<SiteStatus | undefined> {
   return broker.find('GET_SITE_STATUS', 'read the state of a site', {});
 }
 
-/** The site of `broker`, which is in `generation`, lets the other one take over. */
+/** The site of `broker`, which is in `generation`, lets the other site take over. */
 export async function stepDown(broker: Server, generation: number): Promise<void> {
   await broker.send('SWITCH_SITE', 'switch over', { generation });
 }
@@ -19,7 +19,7 @@ export async function promote(broker: Server, generation: number): Promise<void>
   await broker.send('PROMOTE_SITE', 'promote a site', { generation });
 }
 
-/** The ends of its log that `broker` has given up for the other site. */
+/** The log tails that `broker` has given up in favour of the other site's log. */
 export async function listTails(broker: Server): Promise<readonly LostTail[]> {
   return (await broker.find('LIST_LOST_TAILS', 'list lost messages', {}))?.tails ?? [];
 }

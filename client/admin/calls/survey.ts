@@ -35,13 +35,13 @@ export async function controllerView(controller: Server): Promise<ControllerView
   };
 }
 
-/** Only the leading controller answers, and only one of Gantry. */
+/** Only the leading controller answers, and only if it runs Gantry. */
 export async function electionHistory(controller: Server): Promise<ElectionHistory['groups']> {
   const what = 'read the history of elections';
   return (await controller.ask('CONTROLLER_GET_ELECTION_HISTORY', what, {})).groups;
 }
 
-/** All topics and groups of a Gantry broker. One that is created again meanwhile may come twice. */
+/** All topics and groups of a Gantry broker. An entry that is recreated meanwhile may come twice. */
 export async function* summary(broker: Server): AsyncGenerator<SummaryPage, void, void> {
   const what = 'read the summary of a broker';
   let cursor: string | undefined;
@@ -62,7 +62,7 @@ export async function groups(broker: Server): Promise<Map<string, GroupConfig>> 
   return (await readGroups(broker)).subscriptionGroupTable;
 }
 
-/** The progress of every group, with one item for each topic. Rejects if it exceeds a frame. */
+/** The progress of every group, with one item for each topic. Rejects if the answer exceeds a frame. */
 export async function* progress(
   broker: Server,
 ): AsyncGenerator<readonly [group: string, topics: readonly ConsumeStats[]], void, void> {

@@ -56,7 +56,7 @@ export async function groupsOf(broker: Server, topic: string): Promise<readonly 
   return (await broker.ask('QUERY_TOPIC_CONSUME_BY_WHO', what, { topic })).groupList;
 }
 
-/** What is unread in light queues. Empty if the broker does not know the request, as RocketMQ. */
+/** What is unread in light queues. Empty if the broker does not know the request, like RocketMQ. */
 export async function lightBacklogs(broker: Server): Promise<readonly LightBacklog[]> {
   return (await broker.find('GET_LIGHT_BACKLOG', 'read the light queues', {}))?.backlogs ?? [];
 }
@@ -83,7 +83,7 @@ export async function deleteTopic(broker: Server, topic: string): Promise<void> 
   await broker.send('DELETE_TOPIC_IN_BROKER', `delete topic "${topic}"`, { topic });
 }
 
-/** Like `deleteTopic` in one request, which RocketMQ knows since 5.5.1. */
+/** Like `deleteTopic` for several topics in one request. RocketMQ supports it since 5.5.1. */
 export async function deleteTopics(broker: Server, topics: readonly string[]): Promise<void> {
   const what = `delete ${topics.length} topics`;
   await broker.send('DELETE_TOPIC_IN_BROKER_LIST', what, {}, { topicList: [...topics] });

@@ -1,4 +1,4 @@
-/** The users, access rules and tenants of one broker group. The broker is its master. */
+/** The users, access rules and tenants of one broker group. `broker` is the group's master. */
 import {
   type AclInfo,
   type Grant,
@@ -12,7 +12,7 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { Server } from '../server.ts';
 
-/** Members that are left out keep their values. An empty subject or `otherPassword`, or a quota of 0, removes it. */
+/** Omitted fields keep their values. An empty subject or `otherPassword`, or a quota of 0, is removed. */
 export type UserSettings = Omit<UserInfo, 'username' | 'bounds'>;
 
 /** With `hasPassword: false`, its `password` means nothing and may be empty. */
@@ -40,12 +40,12 @@ export async function updateUser(
   if (remark) onWarning?.(remark);
 }
 
-/** Also deletes its rules. */
+/** Also deletes the user's rules. */
 export async function deleteUser(broker: Server, username: string): Promise<void> {
   await broker.send('AUTH_DELETE_USER', `delete user "${username}"`, { username });
 }
 
-/** Without passwords, also from RocketMQ's brokers. */
+/** Leaves out passwords, even if a RocketMQ broker sends them. */
 export async function users(broker: Server): Promise<UserInfo[]> {
   const all = (await broker.find('AUTH_LIST_USER', 'list the users', {})) ?? [];
   return all.map(({ password: _first, otherPassword: _second, ...shown }) => shown);
@@ -76,8 +76,8 @@ export async function rules(broker: Server): Promise<readonly AclInfo[]> {
 }
 
 /**
- * A user with its rules. The password is empty unless the broker tells it: RocketMQ's do, and
- * Gantry's only to the user of the servers, if they have one.
+ * A user with its rules. The password is empty unless the broker tells it. RocketMQ's brokers do;
+ * Gantry's tell it only to the servers' own user, if there is one.
  */
 export async function findUser(broker: Server, username: string): Promise<WholeUser | undefined> {
   const what = `read user "${username}"`;
@@ -91,7 +91,7 @@ export async function findUser(broker: Server, username: string): Promise<WholeU
 
 /**
  * Creates or changes a user, so that it has these settings and exactly these rules. Without `tenant`
- * it stays in its tenant, and with an empty one it leaves.
+ * the user stays in its tenant; an empty `tenant` takes it out.
  */
 export async function putUser(broker: Server, username: string, user: WholeUser): Promise<void> {
   const {
@@ -127,7 +127,7 @@ async function replaceRules(
         ({ resource, policyType }) => resource === old.resource && policyType === old.policyType,
       ),
   );
-  // Denials go last, so that nothing is allowed for a moment that is denied before and after.
+  // Denials are removed last, so that what is denied before and after is never briefly allowed.
   for (const { resource, policyType } of removed.toSorted(
     (one, other) => Number(one.isDenial) - Number(other.isDenial),
   )) {
@@ -159,7 +159,7 @@ export async function copyUsers(
   return copied;
 }
 
-/** Only adds. A group that shares users has newer grants perhaps, so those of its tenants stay. */
+/** Only adds tenants. A group that shares users may have newer grants, so its tenants keep theirs. */
 async function copyTenants(from: Server, to: Server): Promise<void> {
   const present = new Set((await tenants(to)).map(({ name }) => name));
   for (const tenant of await tenants(from)) {
@@ -169,7 +169,7 @@ async function copyTenants(from: Server, to: Server): Promise<void> {
   }
 }
 
-/** The other groups that this one knows, also those that are down. RocketMQ's brokers know none. */
+/** The other groups that this group knows, even stopped ones. RocketMQ's brokers know none. */
 export async function brokerGroups(broker: Server): Promise<readonly string[]> {
   return (await findBrokerGroups(broker)) ?? [];
 }
@@ -194,12 +194,12 @@ export async function putTenant(broker: Server, name: string, change: TenantChan
   await broker.send('AUTH_PUT_TENANT', `save tenant "${name}"`, { subject: name }, change);
 }
 
-/** Its topics and groups stay. */
+/** The tenant's topics and groups stay. */
 export async function deleteTenant(broker: Server, name: string): Promise<void> {
   await broker.send('AUTH_DELETE_TENANT', `delete tenant "${name}"`, { subject: name });
 }
 
-/** RocketMQ's brokers and older ones have none. */
+/** RocketMQ's brokers and older Gantry brokers have no tenants. */
 export async function tenants(broker: Server): Promise<readonly TenantInfo[]> {
   return (await broker.find('AUTH_LIST_TENANTS', 'list the tenants', {})) ?? [];
 }

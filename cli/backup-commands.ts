@@ -31,7 +31,7 @@ export function addBackups(gantry: Command, outputOption: Option): void {
     .action(async (flags) => (await import('./commands/backups.ts')).prune(flags));
 }
 
-/** `more` has the meanings of further options that are needed. */
+/** `more` has the help texts of further required options. */
 function withBucket(command: Command, more: Readonly<Record<string, string>>): Command {
   const needed = {
     '--endpoint <url>': 'the S3 server, such as https://s3.example.com',

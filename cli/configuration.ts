@@ -58,7 +58,7 @@ export function workingFolder(): string {
   try {
     return process.env[WORKING_FOLDER] ?? process.cwd();
   } catch {
-    // It has been removed.
+    // The working folder has been removed.
     return homedir();
   }
 }

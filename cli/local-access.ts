@@ -1,4 +1,4 @@
-/** A broker and a proxy in one process have one decision about access. */
+/** A broker and a proxy in one process decide about access in the same way. */
 import type { BrokerConfig } from '../broker/mod.ts';
 import type { ProxyConfig } from '../proxy/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';

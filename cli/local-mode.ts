@@ -17,7 +17,7 @@ import { type RoleArguments, type RoleDefinition, type RunningRole, runRole } fr
 
 type StartBroker = RoleDefinition<typeof brokerSchema.options>['start'];
 
-/** The proxy's settings are checked when those of the broker have been added. */
+/** The proxy's settings are checked after the broker's settings have been added. */
 const uncheckedProxy = { ...proxySchema, check: () => [] };
 
 /** A `key=value` that only the proxy knows goes to the proxy, any other to the broker. */
@@ -51,7 +51,7 @@ export async function runLocalMode(
   );
 }
 
-/** The name servers in the proxy's file are those of the broker too. */
+/** The broker also uses the name servers in the proxy's file. */
 function nameServersFor(proxy: ProxyConfig, given: ReadonlySet<string>): string[] {
   if (proxy.namesrvDomain !== '') {
     return [
@@ -70,7 +70,10 @@ function isOfProxy(assignment: string): boolean {
   return Object.hasOwn(proxySchema.options, key) && !Object.hasOwn(brokerSchema.options, key);
 }
 
-/** The proxy listens where the broker does, and has its settings for TLS, access and tracing, unless its file says otherwise. */
+/**
+ * The proxy listens where the broker does, and has the broker's settings for TLS, access and tracing,
+ * unless the proxy's file says otherwise.
+ */
 function startProxyFor(
   runtime: Runtime,
   broker: BrokerConfig,
@@ -97,7 +100,7 @@ function startProxyFor(
   const all = {
     ...config,
     ...Object.fromEntries(shared),
-    // The export of the broker has the metrics of both.
+    // The broker exports the proxy's metrics too.
     ...(broker.metricsExporterType === 'OTLP_GRPC' && { metricsExporterType: 'DISABLE' as const }),
     namesrvAddr: broker.namesrvAddr,
     namesrvDomain: usesAddressServer(broker) ? broker.rmqAddressServerDomain : '',
@@ -110,7 +113,7 @@ function startProxyFor(
     runtime.log.warn('Settings of proxy and broker disagree', { reason });
   }
   if (all.authenticationEnabled) giveIdentity(runtime, [broker, all]);
-  // A proxy that went on serving everybody would be a way around a broker that has begun to refuse.
+  // If the broker begins to refuse, the proxy must too, or clients could bypass the broker's checks.
   const get = (): boolean => broker.accessLogOnly;
   if (!given.has('accessLogOnly')) Object.defineProperty(all, 'accessLogOnly', { get });
   return startProxy(runtime, all);

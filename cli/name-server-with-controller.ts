@@ -1,6 +1,6 @@
 /**
  * `enableControllerInNamesrv`: a name server and a controller in one process, from one file and with
- * one management port. Each reads the keys that it has, and skips those that only the other has.
+ * one management port. Each role reads its own keys, and skips the keys of the other role.
  */
 import type { Options, Schema } from '../config/mod.ts';
 import { controllerSchema, startController } from '../controller/mod.ts';

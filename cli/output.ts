@@ -63,7 +63,7 @@ export class Progress {
   #turning: NodeJS.Timeout | undefined;
   #frame = 0;
 
-  /** Shows what the command waits for. Plain output says it once. */
+  /** Shows what the command waits for. Without a terminal, the text is printed once. */
   wait(text: string): void {
     if (!this.#isTerminal) return;
     this.end();

@@ -50,16 +50,16 @@ export interface RoleDefinition<T extends Options> {
   ) => Promise<RunningRole>;
   /** The role listens only on its management port, and serves that port itself. */
   readonly managesItself?: boolean;
-  /** It stores nothing that a bug could damage, so a failed promise that nobody awaits is contained. */
+  /** The role stores nothing that a bug could damage, so an unhandled rejection is contained. */
   readonly isStateless?: boolean;
 }
 
 export interface RoleArguments extends RoleSources {
-  /** RocketMQ has no management port, so its files do not keep those of one machine apart. */
+  /** RocketMQ has no management port, so its files give all servers of a machine the same one. */
   readonly mayMoveManagement?: boolean;
   /** What the log must say about the command line. */
   readonly notes?: readonly Note[];
-  /** The file of a broker with a proxy, if nothing names another. */
+  /** The file of a broker with a proxy, if no other file is named. */
   readonly usualBrokerFile?: string | undefined;
   /** For a broker: a proxy runs in the same process. */
   readonly proxy?: { readonly file: string | undefined } | undefined;

@@ -10,7 +10,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   nameserver: async (options) => {
     const { nameServerSchema, startNameServer } = await import('../nameserver/mod.ts');
     const isSkipped = (key: string): boolean => key !== 'enableControllerInNamesrv';
-    // Which keys are known depends on this one.
+    // Reads only `enableControllerInNamesrv`, because it decides which other keys are known.
     const schema = { ...nameServerSchema, check: () => [] };
     if (configuration(schema, { ...options, isSkipped }).config.enableControllerInNamesrv) {
       await (await import('./name-server-with-controller.ts')).runNameServerWithController(options);
@@ -98,7 +98,7 @@ async function runContainer(options: RoleArguments): Promise<void> {
     {
       schema: containerSchema,
       start: (runtime, config, more) => {
-        // Flags of V8 hold for all threads, and must not change while these run.
+        // Flags of V8 apply to all threads, and must not change while threads run.
         inlineMore();
         return startContainer(runtime, config, { ...more, openBroker });
       },
@@ -128,7 +128,7 @@ function inlineMore(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=2500');
 }
 
-/** Each reading of a cluster replaces the one before. By default V8 would keep room for four. */
+/** Each reading of a cluster replaces the previous one. By default V8 would keep room for four. */
 function collectEarlier(): void {
   process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=40');
 }

@@ -1,8 +1,8 @@
-/** The runtime of a server. Unlike that of a command, it can start a second thread. */
+/** The runtime of a server. Unlike the runtime of a command, it can start a second thread. */
 import type { Runtime } from '../runtime/mod.ts';
 import { countCores, nodeRuntime, nodeSecondThread } from '../runtime/node/mod.ts';
 
-/** In a build, this file is in `parts/`, and the thread's is an entry (tools/build.ts). */
+/** In a build, this file is in `parts/`, and the thread's file is an entry (tools/build.ts). */
 const PROGRAM = import.meta.url.endsWith('.ts')
   ? './signature-thread.ts'
   : '../signature-thread.js';

@@ -14,7 +14,7 @@ export function endOnSignals(): void {
 
 /** From now on `answer` stops the process in order. */
 export function answerSignals(answer: (signal: NodeJS.Signals) => void): void {
-  // First the new handler: without any, Node drops a signal that has just arrived.
+  // Add the new handler first: without a handler, Node drops a signal that has just arrived.
   for (const signal of signals) process.on(signal, answer);
   for (const signal of signals) process.off(signal, end);
 }

@@ -7,9 +7,9 @@ import { loadNativeCrc32 } from '../protocol/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import type { Order } from './tier-threads.ts';
 
-/** Beside a busy thread, it gets a tenth of the core. */
+/** With this niceness, the thread gets a tenth of a core that it shares with a busy thread. */
 const NICENESS = 10;
-/** After each slice of a slow thread. A slice takes less than a millisecond. */
+/** The pause after each slice of a slowed thread. A slice takes less than a millisecond. */
 const PAUSE_MS = 3;
 
 let isSlow = false;
@@ -44,7 +44,7 @@ async function run(order: Exclude<Order, string>): Promise<void> {
   parentPort?.postMessage([order.id, outcome], moved);
 }
 
-/** Only Linux has a priority for each thread. A process with a lower one may not raise it. */
+/** Only Linux has a priority for each thread. A process with a lower priority may not raise it. */
 function lowerPriority(): void {
   if (process.platform === 'linux' && getPriority() < NICENESS) setPriority(NICENESS);
 }

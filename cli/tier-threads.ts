@@ -10,7 +10,7 @@ import type { ReadJob, TierThreads, UploadJob } from '../broker/mod.ts';
 import type { BucketSettings } from '../bucket/mod.ts';
 import type { Clock, Timer } from '../runtime/mod.ts';
 
-/** In a build, this file is in `parts/`, and the thread's is an entry (tools/build.ts). */
+/** In a build, this file is in `parts/`, and the thread's file is an entry (tools/build.ts). */
 const PROGRAM = import.meta.url.endsWith('.ts') ? './tier-thread.ts' : '../tier-thread.js';
 const IDLE_MS = 30_000;
 const YOUNG_HEAP_MIB = 12;

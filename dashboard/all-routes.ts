@@ -127,7 +127,7 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
   });
 }
 
-/** Without the granted topics, or another tenant could end all previews by changing a grant. */
+/** Ignores granted topics; otherwise another tenant could end all previews by changing a grant. */
 function rolesOf({ grants }: Call['person']): string {
   return JSON.stringify(grants.map(({ received: _received, ...role }) => role));
 }

@@ -28,7 +28,7 @@ export interface DashboardFiles {
 export interface RunningDashboard extends AsyncDisposable {
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** It serves even if the cluster is down, because then it is needed most. */
+  /** The dashboard serves even if the cluster is down, because then it is needed most. */
   ready(): boolean;
   close(): Promise<void>;
 }

@@ -25,9 +25,9 @@ export interface ClusterView {
   readonly operator: OperatorLiveness;
   /** What a person has to do. */
   readonly needsAction: string | null;
-  /** Why it is not ready. */
+  /** Why the cluster is not ready. */
   readonly notReady: string | null;
-  /** Why it would not survive the loss of a node or zone. */
+  /** Why the cluster would not survive the loss of a node or zone. */
   readonly atRisk: string | null;
   /** Why the drain of a node has to wait. */
   readonly blockedEvictions: readonly string[];
@@ -59,7 +59,7 @@ interface ComponentView {
   readonly name: string;
   readonly phase: string | null;
   readonly pods: number;
-  /** The pods that the spec asks for, and those of groups that are being removed. */
+  /** The pods that the spec asks for, and the pods of groups that are being removed. */
   readonly wantedPods: number;
   readonly readyPods: number;
   readonly version: string | null;
@@ -133,7 +133,7 @@ function messageIf(
   return found?.status === status ? found.message : null;
 }
 
-/** Also of sets that do not exist yet; without groups that are being removed. */
+/** Includes sets that do not exist yet, but no groups that are being removed. */
 function wantedGroups({ cluster: { metadata, spec }, components }: LiveCluster): number {
   return spec.brokerSets.reduce((sum, { name, groups }) => {
     const set = components

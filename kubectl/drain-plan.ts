@@ -13,7 +13,7 @@ export interface SetState {
   readonly set: BrokerSetObject;
   /** Place of the set in the RocketMQCluster. */
   readonly index: number;
-  /** Groups that it is to have. */
+  /** The number of groups that the set should have. */
   readonly groups: number;
   /** Whether the RocketMQCluster sets the number of groups. */
   readonly isWritten: boolean;
@@ -23,7 +23,7 @@ export interface SetState {
   readonly histories: readonly GroupStatus[];
 }
 
-/** `name` is that of the set in the RocketMQCluster, or of the BrokerSet. */
+/** `name` is the name of the set in the RocketMQCluster, or the name of the BrokerSet. */
 export function requireSet({ cluster, components }: LiveCluster, name: string): SetState {
   const { metadata, spec } = cluster;
   const index = spec.brokerSets.findIndex((one) => {
@@ -105,7 +105,7 @@ function endText(histories: readonly GroupStatus[]): string {
   return ['The group is removed', ...lines].join('\n');
 }
 
-/** `cancel` is the command that ends it. */
+/** `cancel` is the command that cancels the drain. */
 export function drainProgress(live: LiveCluster, name: string, cancel: string): WorkProgress {
   const { set, leaving, histories } = requireSet(live, name);
   if (leaving.length === 0) return { isDone: true, text: endText(histories) };

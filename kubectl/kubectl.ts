@@ -97,11 +97,11 @@ class LateErrors {
 interface Meaning {
   readonly pattern: RegExp;
   readonly exit: ExitName;
-  /** What to do about it, if that is not in the message of `kubectl`. */
+  /** What to do about the error, if the message of `kubectl` does not say so. */
   readonly remedy?: string;
 }
 
-/** The first that fits applies. */
+/** The first meaning that fits applies. */
 const MEANINGS: readonly Meaning[] = [
   {
     pattern: /doesn't have a resource type "[a-z]+"|no matches for kind/,

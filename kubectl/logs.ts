@@ -33,7 +33,7 @@ function logArgs(pod: PodObject, lines: number): string[] {
 
 export interface PodChoice {
   readonly cluster: string;
-  /** A pod, a broker group, a component or a role; all pods without it. */
+  /** A pod, a broker group, a component or a role; all pods if undefined. */
   readonly part: string | undefined;
 }
 
@@ -65,12 +65,12 @@ function namesOf(pod: PodObject, cluster: string): string[] {
 
 interface Following extends PodChoice {
   readonly lines: number;
-  /** Ends the following and its `kubectl` processes. */
+  /** Stops following the logs, and ends the `kubectl` processes. */
   readonly signal: AbortSignal;
   readonly onLine: (pod: string, line: string) => void;
 }
 
-/** One `kubectl logs` for each container, also for those that are started later. */
+/** Runs one `kubectl logs` for each container, even for containers that start later. */
 export async function followLogs(kubectl: Kubectl, following: Following): Promise<void> {
   const { lines, signal, onLine, ...choice } = following;
   const known = new Set<string>();
@@ -96,7 +96,7 @@ export async function followLogs(kubectl: Kubectl, following: Following): Promis
   }
 }
 
-/** None while the API server does not answer, or all pods are being replaced. */
+/** Returns no pods while the API server does not answer, or all pods are being replaced. */
 async function findPods(kubectl: Kubectl, choice: PodChoice): Promise<readonly PodObject[]> {
   try {
     return chosenPods(await listPods(kubectl, choice.cluster), choice);

@@ -140,7 +140,7 @@ export function isReady({ metadata, status }: PodObject): boolean {
   return isTrue === true && metadata.deletionTimestamp === undefined;
 }
 
-/** The container that runs Gantry is named like the role; others are the user's. */
+/** The container that runs Gantry is named like the role; other containers are the user's. */
 export function containerOf({ metadata }: KubeObject): string {
   return metadata.labels?.[labels.component.name] ?? '';
 }

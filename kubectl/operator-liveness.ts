@@ -109,7 +109,7 @@ const UNITS: readonly (readonly [unit: string, ms: number])[] = [
   ['minutes', 60_000],
 ];
 
-/** In the largest unit of which there are at least two. */
+/** Uses the largest unit that fits into the duration at least twice. */
 function durationText(durationMs: number): string {
   const [unit, ms] = UNITS.find((one) => durationMs >= 2 * one[1]) ?? ['seconds', 1000];
   return `${Math.max(0, Math.floor(durationMs / ms))} ${unit}`;

@@ -96,9 +96,9 @@ async function rewriteAll(kubectl: Kubectl, plural: string, version: string): Pr
 }
 
 /**
- * Any patch stores an object anew. This one also sets the version of its field managers, because a
- * server-side apply fails on an object with a manager of a version that the CRD lacks. The objects
- * of a batch have the same namespace and the same number of managers.
+ * Any patch stores an object anew. This patch also sets the version of the field managers, because a
+ * server-side apply fails on an object with a manager of a version that the CRD lacks. The objects of a
+ * batch have the same namespace and the same number of managers.
  */
 async function rewrite(
   kubectl: Kubectl,

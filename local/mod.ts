@@ -1,4 +1,4 @@
-/** Many commands load this door, so it leaves out `planning/`, which loads all roles. */
+/** Many commands load this module, so it leaves out `planning/`, which loads all roles. */
 
 export type { Security } from './groups/in-sync.ts';
 export { missingMasters, withGroups } from './groups/masters.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 
 export interface ProcessIdentity {
   readonly pid: number;
-  /** In the system's own format; only compared. */
+  /** The start time in the system's own format, which is only compared. */
   readonly started: string;
 }
 

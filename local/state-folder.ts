@@ -129,8 +129,8 @@ export function clustersOf(root: string): StateFolder[] {
 }
 
 /**
- * The cluster called `name`; without a name, the only running one, or the only one. For a command
- * about a pod, only clusters that have it count, if there are any.
+ * The cluster called `name`; without a name, the only running cluster, or else the only cluster. For a
+ * command about a pod, only clusters with that pod count, if there are any.
  */
 export function requireCluster(root: string, name: string | undefined, pod?: string): StateFolder {
   const known = clustersOf(root).map(({ cluster }) => cluster);

@@ -14,7 +14,7 @@ const COMMON_FILE = 'broker-common.conf';
 const COUNT_MAX = 64;
 /** Fields that have the same meaning in `pod` of a broker set. */
 const POD_FIELDS = ['resources', 'nodeSelector', 'tolerations', 'priorityClassName'];
-/** The fields that a manifest follows. Others may have labels, users or secrets of the old pods. */
+/** The fields that a manifest takes over. Other fields may have labels, users or secrets of old pods. */
 const TAKEN_FIELDS = new Map<unknown, readonly string[]>([
   ['NameService', ['size']],
   ['Controller', ['size']],

@@ -23,7 +23,7 @@ const TEXTS = [
   'metricsGrpcExporterTarget',
   'tracingTarget',
 ];
-/** Other fields, or the operator, decide these. */
+/** Other fields, or the operator, decide these options. */
 const DECIDED = [reservedBrokerKeys, accessOptions, tlsOptions, everyRole, nameServerOptions];
 const OF_OTHER_MODES = /^aclEnable$|DLeger|ActingMaster|RemoteEscape|PreOnline|Port$/i;
 const RETENTION_HOURS_MAX = 87_600;
@@ -53,7 +53,7 @@ function replicationOf(config: BrokerConfig, replicas: number) {
   return { replicas, durability: waits ? 'Quorum' : 'Async' };
 }
 
-/** RocketMQ does not demand that they rise; if they do not, the defaults of a set hold. */
+/** RocketMQ allows watermarks that do not rise. In that case the defaults of a set apply. */
 function watermarksOf(config: BrokerConfig) {
   const cleanAt = config.diskMaxUsedSpaceRatio;
   const forceCleanAt = config.diskSpaceCleanForciblyRatio;

@@ -1,4 +1,4 @@
-/** Takes in the topics and consumer groups of a broker, without those that brokers make themselves. */
+/** Collects the topics and consumer groups of a broker, except the broker's internal ones. */
 import { isDeepStrictEqual } from 'node:util';
 import { judgeAttribute } from '../broker/mod.ts';
 import { isOwnGroup } from '../client/mod.ts';

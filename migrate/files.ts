@@ -1,4 +1,4 @@
-/** Looks at the files of servers, and at the stores that they name if these are on this machine. */
+/** Looks at the files of servers, and at the stores that they name if the stores are on this machine. */
 import { basename, resolve } from 'node:path';
 import { CommandError } from '../command/mod.ts';
 import type { Host, Options } from '../config/mod.ts';
@@ -20,7 +20,7 @@ export interface Machine {
 
 type Judge = (survey: Survey, source: Source, machine: Machine) => void;
 
-/** The first row that fits a key of the file says its role; without one, a word in its name. */
+/** The first row that fits a key of the file gives its role; otherwise a word in the file's name does. */
 const ROLES: readonly { readonly key: RegExp; readonly name: RegExp; readonly judge: Judge }[] = [
   { key: /^brokerConfigPaths$/, name: /container/i, judge: judgeContainer },
   { key: /^broker(?:Name|ClusterName|Id|Role)$/, name: /broker/i, judge: judgeBrokerFile },
@@ -64,7 +64,7 @@ function surveyFile(survey: Survey, file: string, machine: Machine): void {
   role.judge(survey, source, machine);
 }
 
-/** As a start does, it gives each of the two roles the keys that are not only the other's. */
+/** As at a start, the name server and the controller each get all keys except the other's own. */
 export function judgeNameServer(survey: Survey, source: Source): void {
   survey.counts.nameServers++;
   if (source.settings.get('enableControllerInNamesrv')?.toLowerCase() !== 'true') {

@@ -27,7 +27,7 @@ export function addLeftOutSettings(
   }
 }
 
-/** The options whose values are not those of a server that starts with `rendered`. */
+/** The options whose values differ on a server that starts with `rendered`. */
 export function differingKeys(
   options: Options,
   config: Values,

@@ -1,6 +1,6 @@
 /**
- * The manifests for a new cluster of the same shape. Each is read as the operator would read it;
- * what it refuses is left out, with a finding.
+ * The manifests for a new cluster of the same shape. Each manifest is read as the operator would read
+ * it; whatever the operator would refuse is left out, with a finding.
  */
 import { createHash } from 'node:crypto';
 import { judgeAttribute } from '../broker/mod.ts';

@@ -16,7 +16,10 @@ export function judgeSharedKeys(survey: Survey, subject: string, config: BrokerC
   }
 }
 
-/** RocketMQ's DLedger mode leaves `haListenPort` unused, so a neighbour may have it. Gantry needs it. */
+/**
+ * RocketMQ's DLedger mode does not use `haListenPort`, so a neighbour may use that port. Gantry needs
+ * it.
+ */
 export function judgePorts(survey: Survey, subject: string, config: BrokerConfig): void {
   const own = memberOf(config);
   for (const broker of survey.brokers) {

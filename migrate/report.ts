@@ -20,7 +20,7 @@ export type Report = ReturnType<typeof reportOf>;
 
 export const GUIDE = 'docs/guides/moving-in.md';
 
-/** With the anchors of their sections. */
+/** The topologies, with the anchors of their sections in the guide. */
 export const TOPOLOGIES = {
   'single broker': 'single-brokers',
   'master and slaves': 'a-master-with-slaves',
@@ -33,7 +33,7 @@ export interface BrokerGroup {
   readonly name: string;
   readonly topology: keyof typeof TOPOLOGIES;
   readonly replicas: number;
-  /** Its settings stand for those of the group. */
+  /** The master's settings stand for the settings of the group. */
   readonly master: SurveyedBroker;
 }
 
@@ -58,7 +58,7 @@ function topologyOf(
   { config, isInContainer }: SurveyedBroker,
   replicas: number,
 ): BrokerGroup['topology'] {
-  // Also in a container, because such a group cannot have brokers of both kinds.
+  // Even in a container, because a DLedger group cannot mix brokers of RocketMQ and Gantry.
   if (config.enableDLegerCommitLog) return 'DLedger group';
   if (isInContainer) return 'broker container';
   if (config.enableControllerMode) return 'controller group';

@@ -53,7 +53,7 @@ export async function surveyRunning(
           slave: address,
         });
       }
-      // The master comes first.
+      // Topics and groups are read from a group's first broker, which is its master.
       if (listed.has(brokerName)) return;
       listed.add(brokerName);
       addTopics(survey, await direct.topicConfigs(address), config);
@@ -98,13 +98,13 @@ type Readers = {
   readonly inspector: Pick<Connection['inspector'], 'findLogOffset'>;
 };
 
-/** A slave of RocketMQ keeps the queues of a deleted topic, and then misses messages of a new one. */
+/** A RocketMQ slave keeps the queues of a deleted topic, and then misses a new topic's messages. */
 export async function hasOtherQueues(
   readers: Readers,
   pair: Pair,
   topic: string,
 ): Promise<boolean> {
-  // The slave comes first, because queues grow meanwhile.
+  // The slave is asked first, because queues grow meanwhile.
   const ofSlave = (await readers.direct.findTopicStatus(pair.slave, topic)) ?? [];
   const ofMaster = (await readers.direct.findTopicStatus(pair.master, topic)) ?? [];
   const results = ofSlave.flatMap((queue) => {
@@ -114,7 +114,7 @@ export async function hasOtherQueues(
   return (await Promise.all(results)).includes(true);
 }
 
-/** Wrong entries are at the start of a queue, so the first one that both have decides. */
+/** Wrong entries are at the start of a queue, so the first entry that both brokers have decides. */
 async function differs(
   { inspector }: Readers,
   { master, slave }: Pair,

@@ -21,13 +21,13 @@ export interface Source {
   readonly subject: string;
   readonly settings: Settings;
   readonly host: Host;
-  /** A running server lists all its keys, also those that its file does not have. */
+  /** A running server lists all its keys, even keys that its file does not have. */
   readonly isRunning?: boolean;
   /** The move is to new groups, so no broker of Gantry starts with these settings. */
   readonly isReplaced?: boolean;
 }
 
-/** RocketMQ's defaults where Gantry's are others, by role. Tests compare those of brokers with RocketMQ. */
+/** RocketMQ's defaults that differ from Gantry's, by role. Tests check the brokers' against RocketMQ. */
 export const OTHER_DEFAULTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   broker: {
     allAckInSyncStateSet: 'false',
@@ -47,8 +47,8 @@ export const OTHER_DEFAULTS: Readonly<Record<string, Readonly<Record<string, str
 const POPPED = 'run `mqadmin exportPopRecord`, stop RocketMQ, and remove the folder kvStore';
 
 /**
- * Gantry starts with these keys. But RocketMQ then keeps data where Gantry does not read it, also if
- * the check cannot see the store. Each has what to do about that data.
+ * Gantry starts with these keys. But with them RocketMQ keeps data where Gantry does not read it, even
+ * if the check cannot see the store. Each value says what to do about that data.
  */
 export const DATA_ELSEWHERE: Readonly<Record<string, string>> = {
   messageStorePlugIn:
@@ -133,7 +133,7 @@ function statedOf(role: string, { settings, isRunning }: Source): Settings {
   return new Map([...settings].filter(([key, raw]) => defaults?.[key] !== raw));
 }
 
-/** Whether a server takes a value from it. */
+/** Returns whether a server takes a value from the setting. */
 function judgeSetting<T extends Options>(
   survey: Survey,
   schema: Schema<T>,

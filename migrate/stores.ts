@@ -16,7 +16,7 @@ import type { Survey } from './survey.ts';
 
 const OF_A_STORE = /^(?:commitlog|consumequeue|config|checkpoint|dledger-.+)$/;
 
-/** For a folder that the user names, and no file of a broker. */
+/** For a folder that the user names directly, without a broker's file. */
 export function surveyStoreFolder(survey: Survey, disk: Disk, folder: string): void {
   if (!disk.list(folder).some(({ name }) => OF_A_STORE.test(name))) {
     const expected = 'the storePathRootDir of a broker';

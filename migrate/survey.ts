@@ -17,7 +17,7 @@ export type Settings = ReadonlyMap<string, string>;
 export interface SurveyedBroker {
   /** With Gantry's defaults in the place of refused settings. */
   readonly config: BrokerConfig;
-  /** As they were written, without those that a running broker only shows as its defaults. */
+  /** The settings as written, without the defaults that a running broker also shows. */
   readonly settings: Settings;
   readonly isInContainer: boolean;
   /** Fields of a broker set that only Kubernetes knows. */
@@ -40,7 +40,7 @@ export type ConsumerGroup = Pick<
 
 export class Survey {
   readonly brokers: SurveyedBroker[] = [];
-  /** By name, with the settings that were found first, and the broker groups that have it. */
+  /** By name: the first settings that were found, and the broker groups that have the topic. */
   readonly topics = new Map<string, { readonly topic: Topic; readonly groups: Set<string> }>();
   readonly consumerGroups = new Map<string, ConsumerGroup>();
   /** Numbers that the settings of brokers do not show. */
@@ -49,11 +49,11 @@ export class Survey {
   hasClosedProxy = false;
   /** What a manifest will lack, by the server, topic or group that has it. */
   readonly leftOut = new Map<string, Set<string>>();
-  /** Keys without a `=`. An unknown one may be a password. */
+  /** Keys without a `=`. An unknown key of this kind may be a password. */
   readonly possibleNotes = new Set<string>();
   readonly #findings = new Map<string, Finding>();
 
-  /** Each once, the worst first. */
+  /** Each finding once, the worst first. */
   get findings(): Finding[] {
     const all = [...this.#findings.values()];
     return VERDICTS.flatMap((verdict) => all.filter((one) => one.verdict === verdict));

@@ -37,7 +37,7 @@ const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
     'NotFound',
     () => '; --given-up looks among those that brokers have given up',
   ],
-  // `consume` and `dead-letter send` add their own advice to these.
+  // `consume` and `dead-letter send` add their own advice to the next three errors.
   GroupHasOffsets: ['Failed'],
   ResendUnconfirmed: ['Unreachable'],
   ResendNotIndexed: ['Failed'],

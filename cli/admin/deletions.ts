@@ -12,7 +12,7 @@ interface Deletion<Preview> {
   ) => Promise<{ readonly json: object; readonly text: string }>;
 }
 
-/** As JSON, it prints an object for one name and a list for several. */
+/** As JSON, prints an object for one name and a list for several names. */
 export async function deleteEach<Preview>(
   invocation: Invocation,
   given: string | readonly string[],

@@ -17,6 +17,6 @@ export interface Invocation {
   wait(text: string): void;
   /** Clears what `wait` shows, before a question or at the end. */
   stopWaiting(): void;
-  /** After this call, the first Ctrl-C aborts the signal. Before it, Ctrl-C ends the process. */
+  /** After this call, the first Ctrl-C aborts the signal. Until then, Ctrl-C ends the process. */
   interruption(): AbortSignal;
 }

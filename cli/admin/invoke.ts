@@ -166,7 +166,7 @@ function securityOf(
   return { ...security, tls: { ...security.tls, certificateFile: certificate, keyFile: key } };
 }
 
-/** Variables, because other users of the machine can see the arguments of a process. */
+/** Credentials come from variables, because other users of the machine can see a process's arguments. */
 function signedIn(runtime: Runtime, { certificate }: ConnectionOptions): Runtime {
   const { GANTRY_ACCESS_KEY: accessKey, GANTRY_SECRET_KEY: secretKey } = process.env;
   const tokenFile = process.env['GANTRY_TOKEN_FILE'] || undefined;

@@ -33,7 +33,7 @@ export function parseTime(text: string, timeZone?: string): Date | undefined {
 
 /**
  * Prints a time to the millisecond, with the offset from UTC; a dash for never. A client may have set
- * any number: one that is no date is printed as it is.
+ * any number, and a number that is not a valid date is printed unchanged.
  */
 export function showTime(timestamp: number, timeZone?: string): string {
   if (timestamp <= 0) return '-';
@@ -51,7 +51,7 @@ export function showTimes(count: number): string {
 /** Converts a local time of the zone, given as if it were UTC, to a timestamp. */
 function fromLocal(local: number, timeZone: string | undefined): number {
   const guess = local - offsetMinutes(local, timeZone) * MINUTE_MS;
-  // Near a change of daylight saving time, the offset at `guess` may be another one.
+  // Near a change of daylight saving time, the offset at `guess` may be different.
   return local - offsetMinutes(guess, timeZone) * MINUTE_MS;
 }
 

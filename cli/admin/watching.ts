@@ -10,7 +10,7 @@ export const PERIOD_MS = 2000;
 
 /** The terminal that shows the answers. */
 export interface Screen {
-  /** Its height in lines; undefined if the cursor cannot be moved. */
+  /** The height in lines; undefined if the cursor cannot be moved. */
   readonly rows: number | undefined;
   write(text: string): void;
 }

@@ -29,7 +29,7 @@ export async function backup(store: string, flags: KeyFlags): Promise<void> {
   process.stdout.on('error', () => undefined);
   const { disk, random } = nodeRuntime();
   const key = keysOf(disk, flags).chooseForBackup(keyIdsOfStore(disk, resolve(store)));
-  // The shell has made the file, and a backup has the passwords.
+  // The shell has created the file with its own permissions, and a backup contains passwords.
   disk.makePrivate?.('/dev/stdout');
   const archive = backUp(disk, resolve(store));
   for (const part of key ? encryptArchive(archive, key, random) : archive) await written(part);

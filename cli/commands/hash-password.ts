@@ -1,4 +1,4 @@
-/** `gantry hash-password`. The password is no argument, because other users can see those. */
+/** `gantry hash-password`. The password is not an argument, because other users can see arguments. */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { CommandError } from '../../command/mod.ts';

@@ -1,4 +1,4 @@
-/** `gantry health`: whether one server is ready. Docker expects the exit code 1 if it is not. */
+/** `gantry health`: whether one server is ready. Docker expects the exit code 1 for "not ready". */
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { CommandError } from '../../command/mod.ts';

@@ -21,7 +21,7 @@ export interface StatusOptions {
   readonly output: OutputForm;
 }
 
-/** Shows the named cluster. Without a name, shows all that run, or all clusters if none runs. */
+/** Shows the named cluster. Without a name, shows the running clusters, or all if none runs. */
 export async function status({ name, state, output }: StatusOptions): Promise<void> {
   const chosen = name === undefined ? clustersOf(state) : [];
   const running = chosen.filter((folder) => folder.findRunning() !== undefined);

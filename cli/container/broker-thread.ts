@@ -109,7 +109,7 @@ function factsOf(config: BrokerConfig): BrokerFacts {
   };
 }
 
-/** A master by configuration has the id 0, and a broker of a DLedger group the number of its id. */
+/** A configured master has the id 0. A DLedger broker has the number in its `dLegerSelfId`. */
 function identityOf(config: BrokerConfig): BrokerIdentity {
   const { brokerClusterName: clusterName, brokerName } = config;
   if (config.enableDLegerCommitLog) {

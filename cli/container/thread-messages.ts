@@ -7,11 +7,11 @@ export interface ThreadData {
   readonly file: string;
   readonly inherited: Inherited;
   /**
-   * Shared memory: `process.hrtime` when the broker last found itself ready; 0 if it is not. A thread
-   * that is blocked stops renewing it.
+   * Shared memory: `process.hrtime` when the broker last found itself ready; 0 if it is not ready. A
+   * thread that is blocked stops renewing this time.
    */
   readonly readyAtNs: BigInt64Array;
-  /** Shared memory: how often the broker has looked whether it is ready. */
+  /** Shared memory: how often the broker has checked whether it is ready. */
   readonly beats: Int32Array;
 }
 
@@ -21,7 +21,7 @@ export type Order =
   | { readonly kind: 'printMetrics' }
   | { readonly kind: 'close' };
 
-/** Errors lose their class and their members between threads, so they travel like this. */
+/** An error as it is sent between threads, where real errors lose their class and members. */
 export interface ThreadFailure {
   readonly kind: 'failed';
   readonly name: string;

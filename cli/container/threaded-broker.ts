@@ -8,13 +8,13 @@ import type { BrokerFacts, HostedBroker, Inherited } from '../../container/mod.t
 import { workingFolder } from '../configuration.ts';
 import type { Order, Report, ThreadData, ThreadFailure } from './thread-messages.ts';
 
-/** In a build, this file is in `parts/`, and the thread's is an entry (tools/build.ts). */
+/** In a build, this file is in `parts/`, and the thread's file is an entry (tools/build.ts). */
 const PROGRAM = import.meta.url.endsWith('.ts') ? './broker-thread.ts' : '../broker-thread.js';
 /** Three times the size at which `young-heap.ts` holds the half spaces of a process. */
 const YOUNG_HEAP_MIB = 24;
-/** A broker whose thread has been blocked for so long is not ready. */
+/** A broker whose thread has been blocked for this long is not ready. */
 const BLOCKED_NS = 10_000_000_000n;
-/** A scrape goes on without a broker that takes longer. */
+/** A scrape leaves out a broker that takes longer than this. */
 const METRICS_TIMEOUT_MS = 5000;
 
 export async function openThreadedBroker(
@@ -30,7 +30,7 @@ class ThreadedBroker implements HostedBroker {
   readonly facts: BrokerFacts;
   readonly ended: Promise<Error | undefined>;
   readonly #thread: BrokerThread;
-  /** Scrapes share one request, so that none pile up at a blocked thread. */
+  /** Scrapes share one request, so that requests do not pile up at a blocked thread. */
   #page: Promise<string> | undefined;
 
   constructor(thread: BrokerThread, facts: BrokerFacts) {
@@ -114,7 +114,7 @@ class BrokerThread {
       this.#waiting.get(report.kind)?.resolve(report);
       this.#waiting.delete(report.kind);
     });
-    // What the thread cannot report itself, such as a full heap.
+    // Errors that the thread cannot report itself, such as a full heap.
     this.#worker.on('error', (error: Error) => {
       this.#error ??= error;
     });

@@ -69,7 +69,7 @@ function nameServersOf({ metadata, status }: ClusterObject): string {
   return all?.address ?? `${metadata.name}-nameserver:9876`;
 }
 
-/** Names the name servers right after the command, with `more` options, unless the user did. */
+/** Inserts the name servers and `more` options after the command, unless the user has named them. */
 export function withNameServers(
   words: readonly string[],
   addresses: string,

@@ -41,7 +41,7 @@ export async function report(
   print(`${contents.join('\n')}\n\nAll of this is in ${path}. ${NOTICE}`);
 }
 
-/** The result is aborted right before the process ends. */
+/** The returned signal is aborted right before the process ends. */
 function exitOnSignals(): AbortSignal {
   const interrupted = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {

@@ -85,7 +85,7 @@ function section(heading: string, text: string | null): string {
   return `${heading}:\n${text.replaceAll(/^/gm, '  ')}`;
 }
 
-/** The same problem often makes a cluster not ready, needs a person and holds up work. */
+/** Avoids repeats: one problem often makes a cluster not ready, needs a person and holds up work. */
 function without(text: string | null, shown: string): string {
   const lines = text?.split('\n') ?? [];
   return lines.filter((line) => !shown.includes(line)).join('\n');

@@ -7,7 +7,7 @@ import { Progress } from '../output.ts';
 
 export interface WaitOptions {
   readonly wait?: boolean | undefined;
-  /** The longest time to wait; without it, until the end. */
+  /** The longest time to wait; no limit if absent. */
   readonly timeout?: number | undefined;
 }
 

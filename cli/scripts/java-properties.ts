@@ -5,7 +5,7 @@ import { readBytes } from '../configuration.ts';
 
 export const PROXY_FILE = 'com.rocketmq.proxy.configPath';
 
-/** Later ones win. RocketMQ's scripts read two of them, and Java reads the others. */
+/** Later variables win. RocketMQ's scripts read two of them, and Java reads the rest. */
 const VARIABLES = [
   'JAVA_TOOL_OPTIONS',
   'JDK_JAVA_OPTIONS',
@@ -14,7 +14,7 @@ const VARIABLES = [
   '_JAVA_OPTIONS',
 ];
 
-/** These close a server, or say where its data is. */
+/** These properties secure a server, or say where its data is. */
 const GUARDED = /^tls\.|\.remoting\.ssl\.mode$|^user\.home$/;
 
 export function javaProperties(

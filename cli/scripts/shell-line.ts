@@ -19,7 +19,7 @@ const LAST_EXIT = /\|\| *exit 1$/;
 export function commandOf(line: readonly string[]): readonly string[] {
   let words = line;
   for (let depth = 0; depth < DEPTH_MAX; depth++) words = unwrap(words);
-  // Its output may be wanted in that file.
+  // The user may want the output of `gantry` in that file, so the redirection is not dropped.
   if (basename(words[0] ?? '') === 'gantry' && /[<>] (?!\/dev\/null)/.test(words.join(' '))) {
     throw noShell(words.join(' '));
   }

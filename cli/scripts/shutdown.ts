@@ -1,6 +1,6 @@
 /**
  * `mqshutdown broker`: asks the servers that a start script has started on this machine to stop. Like
- * RocketMQ's script it does not wait. It leaves alone those of `gantry up` and of other containers.
+ * RocketMQ's script, it does not wait. Servers of `gantry up` and of other containers keep running.
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
@@ -73,7 +73,7 @@ function listProcesses(): Process[] {
       if (readlinkSync(`/proc/${pid}/ns/pid`) !== own) return [];
       return { pid, words: readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1) };
     } catch {
-      // It has ended, or belongs to another user.
+      // The process has ended, or belongs to another user.
       return [];
     }
   });

@@ -13,7 +13,7 @@ import { javaProperties, PROXY_FILE, requirePropertiesOfScript } from './java-pr
 import type { ScriptLine } from './script-line.ts';
 import { tlsAssignments } from './tls-properties.ts';
 
-/** The image sets it to the home folder of RocketMQ's image. */
+/** Our image sets this variable to the home folder of RocketMQ's image. */
 export const SCRIPT_HOME = 'GANTRY_SCRIPT_HOME';
 
 type Environment = Record<string, string | undefined>;
@@ -64,7 +64,10 @@ export function enterSurroundings(
   };
 }
 
-/** RocketMQ's image has a sample file that names the broker. If any `conf` is mounted, that was meant. */
+/**
+ * RocketMQ's image has a sample file that names the broker. Its name is used unless a `conf` is
+ * mounted.
+ */
 function orSample(
   file: string | undefined,
   { role, file: written = '' }: ScriptLine,
@@ -72,7 +75,7 @@ function orSample(
 ): Partial<RoleLine> {
   const home = environment[SCRIPT_HOME];
   if (role !== 'broker' || file === undefined || home === undefined) return { file };
-  // That image has no folder without a version. Here it stands for the unknown one.
+  // RocketMQ's image has no folder without a version. Such a path stands for the unknown version.
   if (written.startsWith(`${home}/rocketmq/`)) return { file };
   const isSample = /^rocketmq(?:-[\d.]+)?\/conf\/broker\.conf$/.test(relative(home, file));
   const mounted = [dirname(file), `${findRelease(environment)}/conf`];
@@ -84,7 +87,7 @@ function orSample(
   };
 }
 
-/** Where a proxy, and a broker in its process, look for a file that nothing names. */
+/** Where a proxy, and a broker in its process, look for their file if no file is named. */
 function findUsualFile(name: string, environment: Environment): string | undefined {
   return [environment['RMQ_PROXY_HOME'], findRelease(environment)]
     .flatMap((home) => (home ? `${home}/conf/${name}` : []))

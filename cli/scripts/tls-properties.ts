@@ -1,6 +1,6 @@
 /**
- * RocketMQ takes its TLS settings only from Java's properties, and from the file that one of them
- * names. Without them a closed server would start open.
+ * RocketMQ takes its TLS settings only from Java's properties, and from a file that a property names.
+ * Without these settings, a secured server would start open.
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -35,7 +35,7 @@ export function tlsAssignments(
   if (name !== undefined) {
     const text = readBytes(resolve(folder, name));
     const { settings, problems } = readSettingsFile({ name, text }, isOfTls);
-    // The role judges the lines that it gets.
+    // The role checks the TLS lines itself, so only the other lines are checked here.
     const risks = settings
       .filter(({ key }) => !isOfTls(key))
       .flatMap(({ key, raw, place, mayBeNote }) => {

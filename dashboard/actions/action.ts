@@ -20,7 +20,7 @@ export interface Progress {
   /** Aborted when the person stops the action. */
   readonly signal: AbortSignal;
   readonly advance: (total: number) => void;
-  /** Call it before the first change, so that an action that fails halfway can be undone too. */
+  /** Call this before the first change, so that an action that fails halfway can be undone too. */
   readonly offerUndo: (undo: Shape<typeof job>['undo']) => void;
 }
 
@@ -31,7 +31,7 @@ export interface Plan {
   readonly command: string;
   /** The operator would undo the action, so it is not applied. `spec` says what to write instead. */
   readonly managed?: { readonly object: ManagedObject | undefined; readonly spec?: object };
-  /** The topics that it acts on, if they are not in its input. They are checked like `topic`. */
+  /** The action's topics, if they are not in its input. They are checked like `topic`. */
   readonly topics?: readonly string[];
   readonly apply: (progress: Progress) => Promise<Outcome | undefined> | Promise<void>;
 }
@@ -42,7 +42,7 @@ interface ActionRow<Input extends TObject> {
   readonly isClusterWide?: true;
   readonly isForTenants?: true;
   readonly granted?: TopicUse;
-  /** It needs no more than one broker group, so others may be silent. */
+  /** The action needs only one broker group, so other groups may be silent. */
   readonly isLocal?: true;
   readonly input: Input;
   /** Fields that the audit leaves out. */
@@ -66,7 +66,7 @@ export function changeOf(name: string, before: Value, after: Value): Change {
   return { name, before: show(before), after: show(after), difference: null };
 }
 
-/** One row for each setting that is given and differs from one of the `present` ones. */
+/** One row for each given setting that differs from its value in any of `present`. */
 export function changesOf<Key extends string>(
   present: readonly Readonly<Partial<Record<Key, Value>>>[],
   wanted: Readonly<Partial<Record<Key, Value>>>,

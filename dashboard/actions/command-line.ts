@@ -3,8 +3,8 @@
 type Value = string | number | boolean | readonly string[] | undefined;
 
 /**
- * `command` is the words after `gantry admin`. An option with a list is repeated, and one that is
- * false is written `--no-name`.
+ * `command` is the words after `gantry admin`. An option with a list is repeated, and a false option is
+ * written `--no-name`.
  */
 export function commandLine(
   command: string,

@@ -4,7 +4,7 @@ import { retryTopic } from '../../protocol/mod.ts';
 import type { Summaries } from '../routes/summaries.ts';
 import { note } from './notes.ts';
 
-/** For each delay level. A preview must not wait for the delayed messages of other topics. */
+/** The limit for each delay level. A preview must not wait for delayed messages of other topics. */
 const READS_MAX = 2000;
 
 export async function noteDelayedRetries(summaries: Summaries, group: string): Promise<Finding[]> {

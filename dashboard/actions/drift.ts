@@ -6,7 +6,7 @@ import type { Finding } from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import type { Plan } from './action.ts';
 
-/** A count that was not zero may double, and grow by this. */
+/** A count that was not zero may double, and grow by this number on top. */
 const GROWTH_MAX = 100;
 
 export function requireAsPreviewed(previewed: Plan, now: Plan): void {

@@ -31,7 +31,7 @@ export interface Intent {
   readonly action: string;
   /** The input without its secrets. */
   readonly input: object;
-  /** It changes one broker group only, so a refusal means that nothing was changed. */
+  /** The action changes only one broker group, so a refusal means that nothing was changed. */
   readonly isLocal: boolean;
   /** Throws if the person has lost the role since the preview. */
   readonly authorize: (call: Call) => void;
@@ -68,7 +68,7 @@ export class Jobs {
     return { id, notes, changes, command, manifest: null };
   }
 
-  /** A second confirmation returns the job of the first. */
+  /** A second confirmation returns the job of the first confirmation. */
   async confirm(call: Call, id: string): Promise<JobView> {
     if (this.#jobs.has(id)) return this.require(call, id);
     const found = this.#plans.get(id);

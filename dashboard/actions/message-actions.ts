@@ -111,7 +111,7 @@ export const messageActions = {
         chosen ? { ids: chosen } : filter,
       );
       requireTopics(call, preview.topics, 'Pub');
-      // It looks there for the original, and for an earlier copy.
+      // The resend searches these topics for the original, and for an earlier copy.
       requireTopics(call, preview.topics, 'Get');
       const flags = { topic, from: isoOf(from), to: isoOf(to) };
       const all = Object.values(flags).every((value) => value === undefined) || undefined;

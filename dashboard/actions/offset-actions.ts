@@ -12,7 +12,7 @@ import { note } from './notes.ts';
 
 /** With these verdicts a member is busy with a message that it does not finish. */
 const STUCK: readonly admin.VerdictKind[] = ['memberHangs', 'orderBlocked', 'messageHoldsOffset'];
-/** A Java member that holds more of one queue stops pulling, and a reset reaches it only by a pull. */
+/** A Java member stops pulling a queue beyond this many messages, and a reset reaches it only by a pull. */
 const HELD_MAX = 1000;
 
 export const offsetActions = {
@@ -29,7 +29,7 @@ export const offsetActions = {
       const place = typeof to === 'number' ? new Date(to) : to;
       const read = () => admin.previewOffsetReset(call.connection, { group, topic, to: place });
       const text = typeof place === 'string' ? place : place.toISOString();
-      // Like the command, it looks the place up when it runs: the end of a queue moves.
+      // Like the command, the action looks the position up when it runs: the end of a queue moves.
       return planOfMoves(
         call,
         await read(),
@@ -112,7 +112,7 @@ async function planOfMoves(
     changes: effects.map(({ change }) => change),
     command,
     apply: async ({ offerUndo }) => {
-      // The group may have moved on since the preview, and the way back must lead there.
+      // The group may have moved on since the preview, and an undo must restore the newer offsets.
       const now = await admin.previewOffsetReset(connection, { group, topic, to: 'first' });
       const reset = { ...(await readAgain()), onMasters: now.onMasters };
       const offsets = now.moves.map(
@@ -130,7 +130,7 @@ async function planOfMoves(
   };
 }
 
-/** A group without an offset has all stored messages before it. */
+/** For a group without an offset, all stored messages count as unread. */
 function effectOf(move: admin.OffsetMove, offsetMin: number) {
   const { inFlight, offsetAfter, offsetBefore } = move;
   const distance = offsetAfter - Math.max(offsetBefore ?? 0, offsetMin);
@@ -147,7 +147,7 @@ function effectOf(move: admin.OffsetMove, offsetMin: number) {
   };
 }
 
-/** What the reset does not reach. */
+/** The messages that the reset does not affect. */
 function limitsOf({ queues, verdicts }: admin.Diagnosis, topic: string): admin.Finding[] {
   const retries = queues.filter(
     (one) => one.lag > 0 && one.topic !== topic && isRetryTopic(one.topic),

@@ -12,9 +12,9 @@ export const STATUS_OF_CODE = {
   ReadOnly: 403,
   WrongOrigin: 403,
   NotFound: 404,
-  /** The state of the cluster does not allow it. */
+  /** The state of the cluster does not allow the request. */
   Conflict: 409,
-  /** The operator manages it. */
+  /** The operator manages the subject of the request. */
   Managed: 409,
   PreviewExpired: 410,
   TooManyLogins: 429,
@@ -58,7 +58,7 @@ function findCode(error: unknown): ApiErrorCode | undefined {
     return /NotFound$|NotInTopic$/.test(error.code) ? 'NotFound' : 'Conflict';
   }
   if (error instanceof Failure) return error.name.endsWith('NotFound') ? 'NotFound' : 'BadRequest';
-  // The HTTP library refuses a body that is too long or no JSON in this way.
+  // This is how the HTTP library refuses a body that is too long or is not JSON.
   const { statusCode = 500 } = error instanceof Error ? (error as { statusCode?: number }) : {};
   return statusCode < 500 ? 'BadRequest' : undefined;
 }

@@ -12,7 +12,7 @@ export const object = Type.Object;
 /** The name of a topic, group, broker or user. */
 export const name = Type.String({ minLength: 1, maxLength: 400 });
 
-/** Null means that it is not known. */
+/** Null means that the value is not known. */
 export function orNull<T extends TSchema>(schema: T) {
   return Type.Union([schema, Type.Null()]);
 }
@@ -42,8 +42,8 @@ export function dictionary<T extends TSchema>(value: T) {
 }
 
 /**
- * What is wrong with a value, and what would be right. It never repeats the value, and with `hasSecrets`
- * no unknown key: after a typing mistake, a password is part of one.
+ * What is wrong with a value, and what would be right. Never repeats the value. With `hasSecrets` it
+ * repeats no unknown key either, because a typing mistake can put a password into a key.
  */
 export function findMismatch(
   schema: TSchema,

@@ -9,7 +9,7 @@ const LINE_BYTES = 16;
 const INDENT_MAX = 24;
 const JSON_TOKENS = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
-/** Each returns undefined if the bytes do not have its format. The first that fits is the default. */
+/** Each returns undefined for bytes of another format. The first decoder that fits is the default. */
 const DECODERS = {
   json: (bytes: Buffer, isCut: boolean) => (isCut ? undefined : printJson(bytes)),
   text: (bytes: Buffer, isCut: boolean) => decodeText(bytes, 'utf-8', isCut),

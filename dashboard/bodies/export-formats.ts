@@ -16,7 +16,7 @@ const COLUMNS = [
   'body',
 ] as const;
 
-/** Spreadsheets take a cell for a formula if it begins with one of these, also after spaces. */
+/** Spreadsheets read a cell as a formula if it begins with such a character, even after spaces. */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
 
 export const EXPORT_FORMATS = {

@@ -14,7 +14,7 @@ const string = (bytes: number) => (reader: ByteReader) =>
 const extension = (reader: ByteReader, length: number) =>
   `extension(${reader.take(1).readInt8()}, 0x${reader.take(length).toString('hex')})`;
 
-/** The types from 0xc0 to 0xdf. The others have their value or length in the first byte. */
+/** The types from 0xc0 to 0xdf. All other types have their value or length in the first byte. */
 const TYPES: readonly (Print | undefined)[] = [
   () => 'null',
   undefined,

@@ -14,7 +14,7 @@ const NOT_LISTED =
 const NO_PERSON =
   'X-Forwarded-For names nobody behind this peer of trustedProxies: if it is your proxy, let it set that header';
 
-/** With a `warning`, the address may be that of a proxy, which all people then share. */
+/** With a `warning`, the address may belong to a proxy, and all people then share it. */
 export function clientAddressOf(
   peer: string,
   forwardedFor: string,

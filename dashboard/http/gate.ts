@@ -1,6 +1,6 @@
 /**
- * Decides who sends a request. Without a login that is an admin, so the gate then refuses pages of
- * other sites that reach the loopback port through the browser, under its own name or another.
+ * Decides who sends a request. Without a login everybody is an admin, so the gate then refuses pages of
+ * other sites that reach the loopback port through the browser, under any host name.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type AddressRange, listOf, parseRange } from '../../access/mod.ts';
@@ -13,7 +13,7 @@ import { isLoopback } from '../loopback.ts';
 import { clientAddressOf } from './client-address.ts';
 
 const LOCAL_PERSON = new Person('local', [{ role: 'admin' }]);
-/** The log names so many proxies that hide the addresses of people, each once. */
+/** The log names at most this many proxies that hide the addresses of people, each once. */
 const NAMED_PROXIES_MAX = 20;
 
 export class Gate {

@@ -28,7 +28,7 @@ export class HttpsCertificate {
     return { cert: this.#certificate.value, key: this.#key.value };
   }
 
-  /** Until the returned function is called. */
+  /** Keeps the server's certificate current until the returned function is called. */
   renew(server: Server): () => void {
     const { clock, log } = this.#runtime;
     let last = this.pem;

@@ -15,7 +15,7 @@ import { loginInput } from '../routes/open-api.ts';
 import type { Gate } from './gate.ts';
 
 const ATTEMPT_COOKIE = 'gantry-login';
-/** Why the last login has failed. If that were in the address, a link could put any text on the page. */
+/** Why the last login failed. Not in the address, or a link could put any text on the page. */
 const FAILURE_COOKIE = 'gantry-login-failure';
 const ATTEMPT_SECONDS = 600;
 /** The part of the page's address after `#`. */

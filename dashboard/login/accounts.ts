@@ -17,7 +17,7 @@ const grant = {
   tenant: optional(Type.String({ pattern: '^[a-z0-9-]{1,63}$' })),
 };
 const secret = { password: optional(word), passwordHash: optional(word) };
-/** It is strict in all versions, so one that knows no `tenant` refuses the file. */
+/** The schema is strict in all versions, so a version without `tenant` refuses a file that has it. */
 const accountsFile = strict({
   accounts: optional(list(strict({ name: word, ...secret, ...grant }))),
   claims: optional(list(strict({ value: word, ...grant }))),
@@ -30,7 +30,7 @@ type Account = NonNullable<AccountsFile['accounts']>[number];
 
 export class Accounts {
   readonly #files: readonly WatchedFile<AccountsFile>[];
-  /** For each hash of the files, the digest of a password that has fitted it. */
+  /** For each hash in the files, the digest of a password that has matched it. */
   readonly #verified = new Map<string, Buffer>();
 
   /** Throws a `ConfigError` if a file is wrong. */

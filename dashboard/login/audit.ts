@@ -3,10 +3,10 @@ import { ReadAudit, type ReadRanges, showRanges } from '../../access/mod.ts';
 import { ConfigError } from '../../config/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 
-/** The page shows so many, of which reads take at most half; older records are in the log and in the file. */
+/** The page shows this many records, at most half of them reads. The log and the file have all. */
 const RECENT_MAX = 1000;
 const DETAILS_LENGTH_MAX = 2000;
-/** So that strangers cannot fill the disk, or push the other records off the page. */
+/** This limit keeps strangers from filling the disk, or pushing other records off the page. */
 const ANONYMOUS_PER_MINUTE_MAX = 30;
 
 /** The same view by the same person is recorded once in this time. */
@@ -127,7 +127,7 @@ export class Audit {
     return false;
   }
 
-  /** Opens the file each time, so that it can be rotated. Returns why it has failed. */
+  /** Opens the file each time, so that it can be rotated. Returns the reason if writing fails. */
   #append(line: string): string | undefined {
     if (this.#path === '') return undefined;
     try {

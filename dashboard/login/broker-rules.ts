@@ -9,7 +9,10 @@ import type { Person } from './person.ts';
 
 /** Other patterns match no topic or group, and a server would refuse them. */
 const PATTERN = /^[\w%|-]{1,255}\*?$/;
-/** For each use. Other tenants choose these names, and a server refuses a field that is too long. */
+/**
+ * The limit for each use. Other tenants choose these names, and servers refuse a field that is too
+ * long.
+ */
 const GRANTED_LENGTH_MAX = 50_000;
 
 /**

@@ -8,7 +8,7 @@ export interface Identity {
   readonly name: string;
   /** The values of the claim for roles. */
   readonly claims: readonly string[];
-  /** Why that claim cannot be used. */
+  /** Why the claim for roles cannot be used. */
   readonly problem?: string;
 }
 
@@ -43,8 +43,8 @@ export function findClaim(claims: unknown, path: string): unknown {
 }
 
 /**
- * Keycloak has its roles only here. The token has come straight from the provider, in one answer
- * with the ID token. It counts only if it is readable and about the same person.
+ * Keycloak has its roles only in the access token, which came straight from the provider with the ID
+ * token. The access token counts only if it is readable and about the same person.
  */
 export function claimsOfAccessToken(accessToken: string, idToken: Claims): Claims {
   const [, payload = ''] = accessToken.split('.');

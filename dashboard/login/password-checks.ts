@@ -1,8 +1,8 @@
 /**
  * Decides when a password is checked. After a few failures, the attempts of one source at one account
  * wait for their turn, whether they are right or wrong: a quicker answer would tell a guesser which.
- * Hashes are computed one at a time. An attempt for which no queue has room is refused.
- * One whose connection closes before its turn is neither checked nor counted.
+ * Hashes are computed one at a time. An attempt is refused if no queue has room for it. An attempt
+ * whose connection closes before its turn is neither checked nor counted.
  */
 import { FailedSignIns, sourceOf } from '../../access/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -49,7 +49,7 @@ export class PasswordChecks {
     if (same !== undefined) {
       return (await same.isRight) ?? this.isRight(name, password, client, closed);
     }
-    // It counts as failed until it is proved right, also if it is refused next.
+    // The attempt counts as failed until it is proved right, even if the next line refuses it.
     const takeBack = this.#failures.add(client, name);
     this.#requireRoom(source);
     const isRight = this.#verifyAfter(waitMs, name, password, closed)
@@ -70,7 +70,7 @@ export class PasswordChecks {
     }
   }
 
-  /** False if it has given up its turn. One that needs no turn has been compared already. */
+  /** False if the attempt gave up its turn. An attempt that needs no turn was compared already. */
   async #verifyAfter(
     waitMs: number,
     name: string,

@@ -15,10 +15,10 @@ import { allowsUse, type GrantedTopic, ROLES, type Role, type TopicUse } from '.
 
 export interface Grant {
   readonly role: Role;
-  /** A name, or a prefix followed by `*`. Without it and `tenant`, all names. */
+  /** Names, or prefixes followed by `*`. Without `names` and `tenant`, the grant covers all names. */
   readonly names?: readonly string[] | undefined;
   readonly tenant?: string | undefined;
-  /** Of the tenant, at the time of a request. Without them, it has no names. */
+  /** The tenant's prefixes at the time of a request. Without prefixes, the tenant has no names. */
   readonly prefixes?: readonly string[] | undefined;
   /** The topics that were granted to the tenant, at the time of a request. */
   readonly received?: readonly GrantedTopic[] | undefined;
@@ -38,7 +38,7 @@ export class Person {
     this.grants = grants;
   }
 
-  /** Whether all roles are those of tenants, so that the person sees nothing of the cluster. */
+  /** Whether all roles are within tenants, so that the person sees nothing of the cluster. */
   get isConfined(): boolean {
     return this.grants.every(({ tenant }) => tenant !== undefined);
   }
@@ -70,7 +70,10 @@ export class Person {
     return this.grants.some((grant) => covers(grant, role) && findPatterns(grant) === undefined);
   }
 
-  /** Whether the person has the role for a topic or group. Its retries and dead letters belong to a group. */
+  /**
+   * Whether the person has the role for a topic or group. A group includes its retries and dead
+   * letters.
+   */
   may(role: Role, name: string): boolean {
     if (this.hasEverywhere(role)) return true;
     return this.#ownersOf(name).every((owner) =>

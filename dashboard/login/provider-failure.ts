@@ -7,7 +7,7 @@ import { findClaim } from './claims.ts';
 
 export const REASON_LENGTH_MAX = 700;
 const CAUSES_MAX = 5;
-/** Those of OAuth, and those of Microsoft Graph, which has the user info of Entra ID. */
+/** The error fields of OAuth, and of Microsoft Graph, which has the user info of Entra ID. */
 const WORDS = ['error', 'error_description', 'error.code', 'error.message'];
 const UNKNOWN_AUTHORITY = /SELF_SIGNED|^UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/;
 
@@ -45,7 +45,7 @@ async function findAnswer(error: unknown): Promise<string | undefined> {
 }
 
 function describeCause(cause: unknown): string {
-  // The message of the first quotes the answer, and that of the second has an inner address.
+  // A `SyntaxError`'s message quotes the answer, and a system error's message has an internal address.
   if (cause instanceof SyntaxError) return '';
   const [code, claim] = [textAt(cause, 'code'), textAt(cause, 'claim')];
   if (/^E[A-Z]+$/.test(code)) return code;

@@ -1,6 +1,6 @@
 /**
- * The users that a person manages: all, or those of the person's tenants. Brokers of a closed cluster
- * list no others for such a person; the filters here are for the rest.
+ * The users that a person manages: all, or the users of the person's tenants. Brokers of a closed
+ * cluster list no other users for such a person; the filters here are for all other clusters.
  */
 import * as admin from '../../admin/mod.ts';
 import type { Call } from './route.ts';

@@ -1,4 +1,4 @@
-/** Records which messages a person gets. Routes call it for each person, also after a shared read. */
+/** Records which messages a person gets. Routes call this for each person, even after a shared read. */
 import { type ReadRanges, widenRange } from '../../access/mod.ts';
 import type { Call } from './route.ts';
 

@@ -113,7 +113,7 @@ export const clusterRoutes: readonly Route[] = [
   }),
 ];
 
-/** The address must be one that the cluster has named: the dashboard calls no other. */
+/** The dashboard calls only addresses that the cluster has named. */
 function readerOfSettings({ collector, connection: { direct } }: Call, address: string) {
   const { brokerGroups, controllers, nameServers } = collector.topology;
   const isAmong = (servers: readonly { readonly address: string }[]): boolean =>

@@ -1,4 +1,4 @@
-/** Reads pages of messages for a person. Who may not read bodies can neither see nor search them. */
+/** Reads pages of messages. A person who may not read bodies can neither see nor search them. */
 
 import Type from 'typebox';
 import { type Gap, readAllMessages, scanMessages } from '../../admin/mod.ts';

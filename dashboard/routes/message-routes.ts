@@ -53,7 +53,7 @@ export const messageRoutes: readonly Route[] = [
     run: async (call, { topic, format, ...selection }) => {
       const { contentType, header, print } = EXPORT_FORMATS[format];
       const messages = await readAll(call, topic, selection);
-      // These quote the bodies and properties that they find.
+      // These filters may quote bodies and properties, so the audit hides them.
       const hidden = { text: selection.text && '******', sql: selection.sql && '******' };
       auditTopics(call, 'export', [{ topic }], { ...selection, ...hidden });
       async function* body(signal: AbortSignal): AsyncGenerator<string> {

@@ -1,6 +1,6 @@
 /**
- * Finds messages by an id, a key or a tag. Brokers index these by topic, so without a topic every topic is
- * asked: a part of them in each call, first the busiest and largest, and then all by name.
+ * Finds messages by an id, a key or a tag. Brokers index these by topic, so without a topic all topics
+ * are searched, some in each call: first the busiest and largest, and then all by name.
  */
 import {
   findMessagePage,

@@ -7,13 +7,13 @@ import type { Call } from './route.ts';
 const HITS_MAX = 6;
 /** Client ids have an `@`, and often begin with an IP address. */
 const CLIENT_ID = /@|^\d+\.\d/;
-/** Brokers tell the members of one group at a time, so only so many groups with members are asked. */
+/** Brokers list the members of one group at a time, so at most this many groups with members are asked. */
 const GROUPS_MAX = 2000;
 const MEMBERS_KEEP_MS = 15_000;
 
 type Hit = Shape<typeof searchHits>['hits'][number];
 
-/** The same name comes first. */
+/** An exact match comes first. */
 export async function searchNames(call: Call, text: string): Promise<Hit[]> {
   const { snapshot, topology } = call.collector;
   const part = text.toLowerCase();

@@ -9,7 +9,7 @@ import type { Call } from './route.ts';
 import { visibleTopic } from './visible-rows.ts';
 
 const TOP_ROWS = 8;
-/** A group whose oldest waiting message is younger is not behind. */
+/** A group is not behind if its oldest waiting message is younger than this. */
 const CURRENT_MS = 5000;
 /** If no broker has changed its state, figures are sent this often. */
 const FIGURES_MS = 2000;
@@ -58,7 +58,7 @@ export function overviewOf(
   };
 }
 
-/** Of the servers, it leaves which brokers there are and whether they answer. */
+/** Of the servers, a tenant sees only which brokers exist and whether they answer. */
 function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: Person) {
   const topics = tables.topics.filter(({ topic }) => person.may('viewer', topic));
   const groups = tables.groups.filter(({ group }) => person.may('viewer', group));
@@ -66,7 +66,7 @@ function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: 
   return {
     inPerSecond,
     outPerSecond,
-    // Only the worst groups get a finding, so those of others must not take the places.
+    // Only the worst groups get a finding, so other tenants' groups must not take the places.
     findings: findTableProblems(topology, { ...tables, topics, groups }),
     nameServers: [],
     controllers: [],

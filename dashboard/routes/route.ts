@@ -20,9 +20,9 @@ import type { Summaries } from './summaries.ts';
 /** One request of a person who has passed the checks of the route. */
 export interface Call {
   readonly config: DashboardConfig;
-  /** Servers check its calls against the person's role and names. */
+  /** Servers check the calls on this connection against the person's role and names. */
   readonly connection: Connection;
-  /** The same, for the users and grants of one of the tenants that the person administers. */
+  /** Like `connection`, for the users and grants of a tenant that the person administers. */
   readonly connectionFor: (tenant: string | undefined) => Connection;
   readonly tenants: Tenants;
   readonly summaries: Summaries;
@@ -39,7 +39,7 @@ export type CallOf = (person: Pick<Person, 'name' | 'grants'>, audit: Call['audi
 /** An answer that is not JSON. */
 export interface Download {
   readonly contentType: string;
-  /** If absent, it is a stream of events and no file. */
+  /** If absent, the answer is a stream of events instead of a file. */
   readonly fileName?: string;
   readonly body: Buffer | ((signal: AbortSignal) => AsyncIterable<string>);
 }
@@ -50,7 +50,7 @@ export interface RouteRow<Input extends TObject, Answer extends TSchema | 'downl
   /** Below `/api`. `:name` stands for a field of the input. */
   readonly path: string;
   readonly doc: string;
-  /** It is needed for the topics and groups that the input names. */
+  /** The role that is needed for the topics and groups that the input names. */
   readonly role: Role;
   /** The role is needed without a pattern of names. */
   readonly isClusterWide?: true;

@@ -45,12 +45,12 @@ export class Summaries {
     return admin.previewTransactionCheck(this.#wide, check);
   }
 
-  /** Of a message that the person has read. */
+  /** The life of a message that the person has read. */
   readLife(message: ReceivedMessage, query: admin.LifeQuery): Promise<admin.MessageLife> {
     return admin.readMessageLife(this.#wide, message, query);
   }
 
-  /** Of a dead letter that the person has read. */
+  /** Whether a dead letter that the person has read was resent. */
   isResent({ all }: admin.Masters, letter: ReceivedMessage): Promise<boolean> {
     return admin.isResent(admin.withMasters(this.#wide, all), letter);
   }

@@ -24,7 +24,7 @@ export const waitingRoutes: readonly Route[] = [
       const gaps = gapsOf(call);
       const accepts = (one: string): boolean =>
         (topic !== undefined || isRetryTopic(one) === (kind === 'retries')) &&
-        // Brokers note there what POP consumers hold.
+        // In this topic, brokers note what POP consumers hold.
         !one.startsWith(reviveTopic(''));
       const key = ['delayed', topic, kind, gaps.length];
       const { messages, isCut } = await reads.read(key, KEEP_MS, () =>

@@ -64,7 +64,7 @@ export class Catalog<Row, Column extends string> {
     return { rows: all.slice(offset, offset + limit), total: all.length };
   }
 
-  /** The rows whose name contains `text`: the same name first, then names that begin with it. */
+  /** The rows whose name contains `text`: an exact match first, then names that begin with `text`. */
   search(text: string, isWanted: (row: Row) => boolean, limit: number): Row[] {
     const part = text.toLowerCase();
     const ranks: [Row[], Row[], Row[]] = [[], [], []];

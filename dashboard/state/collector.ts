@@ -12,12 +12,12 @@ import type { Tenants } from './tenants.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
-/** Each so many topics and groups add `TABLES_MS` to the period, so the brokers' work stays small. */
+/** Every this many topics and groups add `TABLES_MS` to the period, to limit the brokers' work. */
 const ROWS_A_PERIOD = 12_000;
 const PERIODS_MAX = 12;
-/** Charts are kept for so many of the busiest topics, and of the groups that are furthest behind. */
+/** Charts are kept for this many of the busiest topics, and of the groups that are furthest behind. */
 const CHARTED_MAX = 60;
-/** And for so many topics and groups that somebody has looked at. */
+/** Charts are also kept for this many topics and groups that somebody has looked at. */
 const WATCHED_MAX = 200;
 const TENANTS_MAX = 1000;
 
@@ -216,10 +216,10 @@ export class Collector {
     this.#addReading(subject, 'lag' in row ? { ...rates, lag: row.lag } : rates);
   }
 
-  /** A reading stands for all steps since the one before, unless that is longer ago than planned. */
+  /** A reading fills all steps since the previous reading, unless that was longer ago than planned. */
   #addReading(subject: string, figures: Figures, history = this.history): void {
     const { gaps, timestamp } = this.#snapshot.tables;
-    // A part of the lag would look like a fall.
+    // An incomplete sum would look as if the lag had fallen.
     if (gaps.length > 0) return;
     const first = Math.max(this.#formerTimestamp, timestamp - 2 * this.#periods * TABLES_MS);
     for (let at = first + TABLES_MS; at < timestamp; at += TABLES_MS) {
@@ -236,7 +236,7 @@ function mastersOf({ brokerGroups }: Topology): string {
   return masters.map(({ address }) => address).join();
 }
 
-/** The rates that brokers tell of themselves. They include the brokers' own topics. */
+/** The rates that brokers report about themselves. They include the brokers' own topics. */
 export function ratesOf(groups: Topology['brokerGroups']) {
   const all = groups.flatMap(({ replicas }) => replicas);
   return {

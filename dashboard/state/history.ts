@@ -1,8 +1,8 @@
 /**
- * The recent values of a few hundred subjects, for charts. Each figure has a fine ring for ten
- * minutes and a coarse one for a day. A step without a value stays a gap.
+ * The recent values of a few hundred subjects, for charts. Each figure has a fine ring for ten minutes
+ * and a coarse ring for a day. A step without a value stays a gap.
  *
- * Bound: `subjectsMax` subjects of about 20 KiB. Beyond it, the one that was updated longest ago
+ * Bound: `subjectsMax` subjects of about 20 KiB. Beyond that, the subject that was updated longest ago
  * is dropped.
  */
 
@@ -12,7 +12,7 @@ const SPANS = {
   '1d': { stepMs: 60_000, steps: 1440 },
 } as const;
 const SUBJECTS_MAX = 500;
-/** An earlier time means that the clock was set back. */
+/** A value that is older than this means that the clock was set back. */
 const LATE_MS_MAX = 180_000;
 
 export type Span = keyof typeof SPANS;

@@ -1,13 +1,13 @@
 /**
- * What the operator manages, from the file that it writes. It would undo a change of these things.
- * The file is JSON, or for a long list the gzip of that JSON in base64.
+ * What the operator manages, from a file that it writes. The operator would undo changes to these
+ * things. The file is JSON, or for a long list the gzip of that JSON in base64.
  */
 import { gunzipSync } from 'node:zlib';
 import type { Runtime } from '../../runtime/mod.ts';
 import { dictionary, findMismatch, object, type Shape, text } from '../api/shapes.ts';
 import { WatchedFile, WrongContents } from '../watched-file.ts';
 
-/** By the name among clients: `namespace/name` of the Kubernetes object. */
+/** Maps the name that clients use to the `namespace/name` of the Kubernetes object. */
 const objects = dictionary(text);
 const managedFile = object({
   /** `namespace/name` of the RocketMQCluster. */

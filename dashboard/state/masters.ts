@@ -1,4 +1,4 @@
-/** Asks the masters of the latest reading. One that is silent is named, and not waited for. */
+/** Asks the masters of the latest reading. A silent master is named, and not waited for. */
 import {
   type BrokerProcess,
   type Connection,
@@ -48,7 +48,7 @@ export function withKnownBrokers(connection: Connection, topologyOf: () => Topol
   return { ...connection, knownBrokers };
 }
 
-/** Joins the answers of the masters that give one. */
+/** Joins the answers of the masters that answer. */
 export async function gather<T>(
   masters: LiveMasters,
   question: (master: BrokerProcess) => Promise<readonly T[]>,

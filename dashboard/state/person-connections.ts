@@ -1,6 +1,6 @@
 /**
- * A connection for each person, which names the person in every request. So do all clients that are
- * started on its runtime.
+ * A connection for each person, which names the person in every request. All clients that are started
+ * on the connection's runtime do the same.
  *
  * Bound: `CONNECTIONS_MAX`; more people are refused until a connection has been unused for `IDLE_MS`.
  */
@@ -61,7 +61,7 @@ export class PersonConnections {
       get accessKey() {
         return user.accessKey;
       },
-      // It is read for each request, so a long job or export keeps its connection.
+      // The key is read for each request, so a long job or export keeps its connection.
       get secretKey() {
         use.usedMs = runtime.clock.monotonicMs();
         return user.secretKey;

@@ -23,7 +23,7 @@ export class SharedReads {
     this.#clock = clock;
   }
 
-  /** A result or error serves all callers with this key, until `keepMs` after it has come. */
+  /** A result or error serves all callers with this key, until `keepMs` after its arrival. */
   read<T>(
     key: readonly unknown[],
     keepMs: number,

@@ -40,9 +40,9 @@ export class Snapshot {
   readonly tables: Tables;
   readonly topics: Catalog<TopicRow, keyof typeof TOPIC_COLUMNS>;
   readonly groups: Catalog<GroupRow, keyof typeof GROUP_COLUMNS>;
-  /** Of the topics of applications. Undefined if brokers do not tell them, as Java's. */
+  /** The rates of the applications' topics. Undefined if brokers, such as Java's, do not report them. */
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number } | undefined;
-  /** The oldest comes first; the last is of this reading. */
+  /** The oldest comes first; the last entry is from this reading. */
   readonly #lags: readonly Lags[];
 
   constructor(tables: Tables, before?: Snapshot) {
@@ -59,7 +59,7 @@ export class Snapshot {
     this.#lags = [...(isComparable ? recent : []), lagsOf(tables, earlier.at(-1))];
   }
 
-  /** As the brokers say. For those that do not, such as Java's, their rule is applied here. */
+  /** The owners that the brokers report. For other brokers, such as Java's, the same rule runs here. */
   ownersOf(retries: string): readonly string[] {
     const told = this.tables.retryOwners?.get(retries);
     return told ?? groupsOfRetries(retries, this.topics.find(retries)?.groups ?? []);

@@ -1,6 +1,6 @@
 /**
- * The tenants of the cluster, read from all masters every few seconds. It fails closed: a tenant has
- * only the prefixes and grants on which they agree, and none after `STALE_MS` without an answer.
+ * The tenants of the cluster, read from all masters every few seconds. Fails closed: a tenant has only
+ * the prefixes and grants on which the masters agree, and none after `STALE_MS` without an answer.
  */
 import { clusterUseOf } from '../../client/mod.ts';
 import type { TenantInfo, TenantLimit } from '../../protocol/bodies/mod.ts';
@@ -10,7 +10,7 @@ import { gather, type LiveMasters } from './masters.ts';
 
 const PERIOD_MS = 5000;
 const STALE_MS = 30_000;
-/** Each call for a person names the granted topics. */
+/** Limited, because each call for a person names the granted topics. */
 const RECEIVED_MAX = 200;
 
 export class Tenants {
@@ -70,7 +70,7 @@ export class Tenants {
   }
 }
 
-/** A master without any tenant, such as an older or a new one, has no say. */
+/** A master without any tenant, such as an older or a new master, is ignored. */
 export function agreedTenants(
   answers: readonly (readonly TenantInfo[])[],
 ): Map<string, TenantInfo> {
@@ -91,7 +91,7 @@ export function agreedTenants(
   return agreed;
 }
 
-/** By receiver. Owners with few grants come first, so that no owner can push out the others. */
+/** By receiver. Owners with few grants come first, so that no owner can push out other owners. */
 export function usableGrants(tenants: readonly TenantInfo[]): Map<string, GrantedTopic[]> {
   const owners = new Map(
     tenants.flatMap(({ given, name }) => given.map(({ topic }) => [topic, name])),

@@ -5,7 +5,7 @@ import type { Session } from './answers.ts';
 import { Store, useStore } from './store.ts';
 
 export class Problem extends Error {
-  /** That of the API, or `Offline` if the dashboard itself has not answered. */
+  /** The API's error code, or `Offline` if the dashboard itself has not answered. */
   readonly code: string;
 
   constructor(code: string, message: string) {
@@ -15,14 +15,14 @@ export class Problem extends Error {
 }
 
 export interface Reading<T> {
-  /** Stays while a newer answer is read, and if that fails. */
+  /** The data stays while a newer answer is read, and if that read fails. */
   readonly data?: T | undefined;
   readonly problem?: Problem | undefined;
   readonly isLoading: boolean;
 }
 
 export const session = new Store<Session | undefined>(undefined);
-/** Counts the changes that this page has made. Each makes all views read again. */
+/** Counts the changes that this page has made. Each change makes all views read again. */
 export const changes = new Store(0);
 
 /** `address` comes from `addressOf`. With a body it is a POST. Rejects with a `Problem`. */
@@ -109,7 +109,7 @@ export function tenantsOf(role: Role): string[] {
   return [...new Set(enough.flatMap(({ tenant }) => tenant ?? []))];
 }
 
-/** Whether the person may change the users and grants of this tenant, or of any. */
+/** Whether the person may change the users and grants of this tenant, or of any tenant. */
 export function mayAdminister(tenant?: string): boolean {
   const isAdmin = may('admin') || tenantsOf('admin').some((one) => one === (tenant ?? one));
   return session.value?.isReadOnly === false && isAdmin;

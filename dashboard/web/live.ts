@@ -13,7 +13,7 @@ const RETRY_MS = 1500;
 export const overview = new Store<Overview | undefined>(undefined);
 export const isOffline = new Store(false);
 
-/** Until the returned function is called. */
+/** Follows the cluster until the returned function is called. */
 export function followCluster(): () => void {
   let source: EventSource | undefined;
   let timer: number | undefined;

@@ -1,4 +1,4 @@
-/** A value that several components show. Those that use it are drawn again when it changes. */
+/** A value that several components show. Its users are drawn again when it changes. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 
 export class Store<T> {
@@ -30,7 +30,7 @@ export function useStore<T>(store: Store<T>): T {
   return store.value;
 }
 
-/** A choice of the person that the browser remembers. `usual` holds until they choose. */
+/** A choice of the person that the browser remembers. `usual` applies until the person chooses. */
 export function preference<T extends string>(
   key: string,
   choices: readonly T[],

@@ -75,7 +75,7 @@ function redactField(name: string, value: unknown): unknown {
   );
 }
 
-/** In the file of a server, with properties or JSON. */
+/** A setting in the file of a server, as a property or as JSON. */
 const SETTING_LINE = /^( *"?([\w.-]+)(?:=|": "))(.*?)(?=(?:",?)?$)/gm;
 
 function shownSetting(key: string, value: unknown): unknown {

@@ -91,7 +91,7 @@ async function addEntities(
   folder.writeObjects(`${what.replaceAll(' ', '-')}.yaml`, what, own);
 }
 
-/** Claims outlive their cluster, so they have no label of it. */
+/** Claims outlive their cluster, so they do not have the cluster's label. */
 async function addClaims({ kubectl, live, folder }: Report): Promise<void> {
   const selector = `--selector=${labels.managedBy.name}=${MANAGED_BY}`;
   const all = await listObjects<KubeObject>(kubectl, ['persistentvolumeclaims', selector]);

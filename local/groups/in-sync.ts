@@ -19,7 +19,7 @@ type Replicas = Record<
   readonly { readonly brokerAddress: string; readonly alive?: boolean | undefined }[]
 >;
 
-/** `status` with what the leading controller knows of all brokers, also of those that are stopped. */
+/** Adds to `status` what the leading controller knows of all brokers, even of stopped brokers. */
 export async function withInSync(
   status: ClusterStatus,
   findInSync: (question: Question) => Promise<InSync>,
@@ -36,7 +36,7 @@ export async function withInSync(
   };
 }
 
-/** Only the leading controller and DLedger masters answer; the others refuse. */
+/** Only the leading controller and DLedger masters answer; other servers refuse. */
 export async function askControllers(
   { controllers, groups }: Question,
   security: Security,
@@ -61,7 +61,7 @@ export async function askControllers(
   return byAddress(answers.flat());
 }
 
-/** The former id of a replaced disk has the same address as the new one, and is not alive. */
+/** After a disk is replaced, the broker's former id has the same address, but is not alive. */
 export function byAddress(groups: readonly Replicas[]): InSync {
   const all = groups.flatMap(({ inSyncReplicas, notInSyncReplicas }) => [
     ...notInSyncReplicas.map((replica) => ({ ...replica, isInSync: false })),

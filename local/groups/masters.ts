@@ -1,4 +1,4 @@
-/** Finds out the groups of a local cluster's brokers, their masters, and which groups have none. */
+/** Finds the groups of a local cluster's brokers, their masters, and the groups without a master. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterStatus, PodLine } from '../supervisor/messages.ts';
@@ -6,7 +6,7 @@ import { askControllers, type Security, withInSync } from './in-sync.ts';
 
 const MASTER_ID = 0;
 const POLL_MS = 100;
-/** An election takes less time, unless too many brokers of the group are gone. */
+/** An election ends within this many polls, unless too many brokers of the group are gone. */
 const POLLS_MAX = 20;
 
 interface Processes {

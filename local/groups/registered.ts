@@ -10,7 +10,7 @@ export interface Awaited {
   readonly brokers: readonly string[];
   /** host:port of the brokers that the name server knows now. */
   readonly known: () => Promise<readonly string[]>;
-  /** Waits this long. */
+  /** Waits for `ms`. */
   readonly wait?: (ms: number) => Promise<unknown>;
 }
 

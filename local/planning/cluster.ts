@@ -44,7 +44,7 @@ export interface Wanted {
   /** Folder with the state of all clusters. */
   readonly root: string;
   readonly name?: string | undefined;
-  /** Where the first name server listens; without it, where it did before. */
+  /** Where the first name server listens; by default, where it listened before. */
   readonly nameServer?: Address | undefined;
   /** Where the first proxy serves gRPC: see `proxy-address.ts`. */
   readonly proxy?: Address | undefined;

@@ -85,10 +85,10 @@ interface DashboardChoice {
 
 const USUAL: Address = { host: '127.0.0.1', port: DASHBOARD_PORT };
 
-/** For the case that another program has the port on all addresses. */
+/** Used if another program has the usual port on all addresses. */
 const FALLBACK_PORTS = Array.from({ length: 100 }, (_, index) => 10_000 + DASHBOARD_PORT + index);
 
-/** No store or client remembers its address, so it takes the first free one whenever it starts. */
+/** No store or client remembers the dashboard's address, so each start takes the first free one. */
 export async function exposeDashboard(
   networks: Networks,
   pods: readonly Pod[],
@@ -104,7 +104,7 @@ export async function exposeDashboard(
   const present = findPresentAddress(folder, pod);
   if (present !== undefined) return at(present);
   const ownPorts = [network.ports[DASHBOARD_PORT] ?? DASHBOARD_PORT, ...FALLBACK_PORTS];
-  // A cluster with another name server address is meant to run beside the usual one.
+  // A cluster with another name server address is meant to run beside the default cluster.
   const candidates = [
     ...(formatAddress(nameServer) === DEFAULT_NAME_SERVER ? [USUAL] : []),
     ...ownPorts.map((port) => ({ host: network.address, port })),

@@ -44,7 +44,7 @@ interface PortOwner {
   readonly pid?: number;
   /** `process 4711 (java -cp …)`, or the pod and its local cluster. */
   readonly what: string;
-  /** How to end it. */
+  /** How to end the process. */
   readonly remedy?: string;
 }
 

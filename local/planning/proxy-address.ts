@@ -1,7 +1,7 @@
 /**
- * Chooses where the first proxy of a local cluster listens. Other programs often use the ports 8080
- * and 8081, so a new cluster takes them only if they are free. A proxy keeps its address until the
- * user gives another one.
+ * Chooses where the first proxy of a local cluster listens. Other programs often use the ports 8080 and
+ * 8081, so a new cluster takes them only if they are free. A proxy keeps its address until the user
+ * gives another address.
  */
 
 import { DEFAULT_NAME_SERVER } from '../../command/mod.ts';
@@ -36,7 +36,7 @@ export async function exposeProxy(
     return { networks, notes: given ? ['--proxy has no effect: the manifest has no proxy'] : [] };
   }
   if (given !== undefined) return move(networks, first, given, choice);
-  // A cluster with another name server address is meant to run beside the usual one.
+  // A cluster with another name server address is meant to run beside the default cluster.
   const isUsual = formatAddress(nameServer) === DEFAULT_NAME_SERVER;
   if (!isUsual || before[first] !== undefined) return { networks, notes: [] };
   if (await isFree(USUAL)) return move(networks, first, USUAL, choice);

@@ -1,6 +1,6 @@
 /**
- * Two sites on this machine. Each has a state folder, `CLUSTER-SITE`, and finds the addresses and the
- * Secrets of the other one in that one's folder. `site.other.host` and `site.secretName` are not used.
+ * Two sites on this machine. Each site has a state folder, `CLUSTER-SITE`, and reads the other site's
+ * addresses and Secrets from that site's folder. `site.other.host` and `site.secretName` are not used.
  */
 import { BROKER_PORT, type Components, type Rendered } from '../../manifest/mod.ts';
 import type { Networks } from '../pods/networks.ts';
@@ -43,7 +43,7 @@ export function withOtherSite(objects: readonly Rendered[], other: Networks): Re
   });
 }
 
-/** The site that starts first expects the other one to have the same pods. */
+/** The site that starts first expects the other site to have the same pods. */
 export function notesOnSites(
   { other }: SiteFolders,
   own: Networks,

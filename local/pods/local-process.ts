@@ -239,7 +239,7 @@ function addressesFor(
     bindAddress: host,
     // A controller listens on the port that its peers have for it.
     ...(role !== 'controller' && role !== 'proxy' && { listenPort: port(clientPortOf(role)) }),
-    // There is no Service in front of the proxies, so each names itself in routes.
+    // There is no Service in front of the proxies, so each proxy names itself in routes.
     ...(role === 'proxy' && {
       grpcServerPort: port('grpc'),
       remotingListenPort: port('remoting'),

@@ -44,7 +44,7 @@ export function loopbackPrefix(folder: string): string {
   return `127.${64 + (first % 64)}.${second}`;
 }
 
-/** Above RocketMQ's own ports and below those that the system assigns to clients. */
+/** Above RocketMQ's own ports and below the ports that the system assigns to clients. */
 export function firstLocalPort(folder: string): number {
   const hash = createHash('sha256').update(folder).digest().readUInt16BE(0);
   return 20_000 + (hash % 1000) * PORTS_PER_POD;

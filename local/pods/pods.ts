@@ -1,4 +1,4 @@
-/** The pods of rendered StatefulSets and Deployments; those of both are numbered. Pure. */
+/** The pods of rendered StatefulSets and Deployments. The pods of both kinds are numbered. Pure. */
 import {
   type Deployment,
   POD_INDEX_LABEL,

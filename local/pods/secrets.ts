@@ -20,7 +20,7 @@ export interface LocalSecrets {
   readonly server: KeyPair;
   readonly serverPassword: string;
   readonly adminPassword: string;
-  /** Absent if an earlier version has made them. */
+  /** Absent if an earlier version has made these secrets. */
   readonly encryptionKey?: string;
 }
 

@@ -10,7 +10,7 @@ export interface Exit {
 
 export interface Child {
   readonly identity: ProcessIdentity;
-  /** Size of its log in bytes when it started. */
+  /** The size of the log in bytes when the process started. */
   readonly logBefore: number;
   kill(signal: NodeJS.Signals): void;
 }

@@ -33,9 +33,9 @@ export interface PodLine {
   readonly role: string;
   /** Whether this broker is the master; null for other roles, or if no name server reports it. */
   readonly master: boolean | null;
-  /** Only if the other site serves its group. */
+  /** Present only if the other site serves the broker's group. */
   readonly standby?: true;
-  /** Its group as clients call it, for a broker that answers. */
+  /** The broker's group by the name that clients use, if the broker answers. */
   readonly group: string | null;
   /**
    * Whether this broker is in the SyncStateSet; null for other roles, or if no controller reports

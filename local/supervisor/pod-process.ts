@@ -164,7 +164,10 @@ export class PodProcess {
     });
   }
 
-  /** Probes until the process ends. `onResult` hears of each success, and of enough failures in a row. */
+  /**
+   * Probes until the process ends. Calls `onResult` after each success, and after enough failures in a
+   * row.
+   */
   #keepProbing(probe: LocalProbe, onResult: (fine: boolean) => void, failures = 0): void {
     this.#after(probe.periodMs, async (isCurrent) => {
       const fine = await this.#machine.probe(probe);

@@ -43,9 +43,9 @@ export class Supervisor {
   }
 
   /**
-   * Rejects at the first pod that cannot start while others still have to be changed. The others
-   * keep their configuration, so a configuration that prevents a start takes down one pod and not
-   * all. A repeated call continues once that pod is ready, is stopped on purpose or gets another
+   * Rejects at the first pod that cannot start while other pods still have to be changed. These keep
+   * their configuration, so a configuration that prevents a start takes down one pod and not all. A
+   * repeated call continues once that pod is ready, is stopped on purpose or gets another
    * configuration.
    */
   apply(desired: Desired): Promise<void> {
@@ -142,7 +142,7 @@ export class Supervisor {
     }
   }
 
-  /** `left` are the remaining pods, which have to wait for this one. */
+  /** `left` are the remaining pods, which have to wait for this pod. */
   async #requireUp(name: string, left: readonly string[]): Promise<void> {
     const pod = this.#requirePod(name);
     if (pod.status().state === 'starting') await this.#waitUntilSettled(pod);

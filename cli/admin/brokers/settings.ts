@@ -6,7 +6,7 @@ import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { jsonText, rowsText } from '../rows.ts';
 
-/** Prints the settings named in `keys`, or all if it is empty. */
+/** Prints the settings named in `keys`, or all settings if `keys` is empty. */
 export async function showConfig(
   invocation: Invocation,
   keys: readonly string[],

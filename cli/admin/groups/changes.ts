@@ -67,7 +67,7 @@ export async function deleteGroup(
   });
 }
 
-/** Most groups have no attributes, and then no column for them. */
+/** Shows the column for attributes only if a group has some, which most groups do not. */
 export function settingsText(form: OutputForm, settings: readonly admin.GroupSettings[]): string {
   if (!settings.some(({ attributes }) => attributes)) return rowsText(form, settings, columns);
   const ATTRIBUTES = ({ attributes }: admin.GroupSettings) => showAttributes(attributes);

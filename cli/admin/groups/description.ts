@@ -39,7 +39,7 @@ export async function describeGroup(
     invocation.print(jsonText({ ...found, verdicts, lagMs, inPerSecond, outPerSecond, gaps }));
     return;
   }
-  // The verdicts come last, where they stay in sight below many queues.
+  // The verdicts come last, so that they stay in sight below a long list of queues.
   invocation.print([descriptionText(found), ...verdicts.map(verdictText)].join('\n\n'));
   for (const { brokerName, error } of gaps) {
     invocation.note(`The verdicts are without ${brokerName}: ${error}`);

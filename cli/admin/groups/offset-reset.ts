@@ -9,7 +9,7 @@ import type { Invocation } from '../invocation.ts';
 import { type Columns, rowsText } from '../rows.ts';
 
 export interface ResetOptions extends Omit<admin.OffsetReset, 'group' | 'to'> {
-  /** Either this or `offset` is set. */
+  /** Either `to` or `offset` is set. */
   readonly to?: StartFrom | undefined;
   readonly offset?: number | undefined;
   /** Only prints the preview. */

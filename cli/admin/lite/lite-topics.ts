@@ -106,7 +106,7 @@ export function liteLagText({ lag, liteTopics, parentTopic }: admin.GroupLiteLag
   return `${rows}\n\n${sum}`;
 }
 
-/** Only masters are asked. Returns whether a broker group of the parent has none. */
+/** Only masters are asked. Returns whether a broker group of the parent topic has no master. */
 async function noteMissingMasters(
   invocation: Invocation,
   connection: admin.Connection,

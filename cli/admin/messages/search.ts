@@ -53,7 +53,7 @@ export async function queryMessages(
   throw new CommandError('NotFound', `Topic "${topic}" has no message with ${by} "${text}"`);
 }
 
-/** Returns the number of messages, as does the next. */
+/** Returns the number of messages, as does the next function. */
 async function printFirstPage(
   invocation: Invocation,
   connection: admin.Connection,

@@ -1,4 +1,4 @@
-/** The commands for a cluster with two sites. They mean the site of the given name servers. */
+/** The commands for a cluster with two sites. They act on the site of the given name servers. */
 import { type CommandTable, command, flag } from '../command-table.ts';
 
 export const siteCommands: CommandTable = {

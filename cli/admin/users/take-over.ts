@@ -37,7 +37,7 @@ export async function exportUsers(
     invocation.wait(`Asking ${broker}`);
     return admin.readUsers(it, broker).catch((cause: unknown) => {
       if (!(cause instanceof NetworkError)) throw cause;
-      // The usual advice is about name servers, which have no part in this.
+      // The usual advice is about name servers, which this command does not use.
       throw new CommandError('Unreachable', cause.message);
     });
   });
@@ -47,7 +47,7 @@ export async function exportUsers(
   }
   const bytes = userTable.encode({ users: new Map(users) }, 'standard');
   try {
-    // A file that exists may be readable by others.
+    // Never overwrites, because an existing file may be readable by other users.
     writeFileSync(file, bytes, { flag: 'wx', mode: ONLY_FOR_OWNER });
   } catch (cause) {
     throw new CommandError('Failed', `Cannot write a new file: ${reasonOf(cause)}`, { cause });

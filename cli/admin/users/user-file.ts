@@ -1,6 +1,6 @@
 /**
  * Reads a file with users: a `plain_acl.yml`, or what `user export` writes. Such files contain
- * passwords, so no error quotes them.
+ * passwords, so no error quotes their content.
  */
 import { visit } from 'yaml';
 import { type FoundUsers, usersOfPlainAcl } from '../../../admin/mod.ts';

@@ -86,7 +86,7 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
   };
   const brokers = await withMasters(invocation, options, async (masters) => {
     const isKnown = (await admin.listUsers(masters)).some((row) => row.user === user);
-    // A generated password would differ from that on the other brokers.
+    // A generated password would differ from the password on the other brokers.
     if (isKnown && isGenerated) {
       const advice = 'To create it on brokers that lack it, give its password with --password-file';
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
@@ -246,7 +246,7 @@ function warnAt(invocation: Invocation): (text: string) => void {
   return (text) => invocation.note(`Warning: ${text}`);
 }
 
-/** Without the line end that editors add. */
+/** Removes the line end that editors add. */
 function readPassword(file: string | undefined): string | undefined {
   if (file === undefined) return undefined;
   let password: string;

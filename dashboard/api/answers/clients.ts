@@ -12,7 +12,7 @@ import {
 } from '../shapes.ts';
 import { figure, findingFields, gaps, groupRow, queue, topicRow } from './cluster.ts';
 
-/** The Kubernetes object that defines it, such as `topic/orders`. */
+/** The Kubernetes object that defines the topic or group, such as `topic/orders`. */
 const managedBy = orNull(text);
 
 export const topic = object({
@@ -28,7 +28,7 @@ export const topic = object({
       messageType: text,
       isCompacted: optional(flag),
       retentionHours: optional(number),
-      /** 0 if its lite topics do not expire. */
+      /** 0 if the topic's lite topics do not expire. */
       liteExpirationMinutes: number,
       attributes: list(object({ key: text, value: text })),
     }),
@@ -139,7 +139,7 @@ export const group = object({
     }),
   ),
   canary: optional(canary),
-  /** Only of a group that consumes lite topics: those with the most unread messages, and the oldest. */
+  /** Only for a group that consumes lite topics: the ones with the largest and the oldest lag. */
   lite: optional(
     object({
       parentTopic: text,

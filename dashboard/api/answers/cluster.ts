@@ -164,7 +164,7 @@ export const overview = object({
   brokerGroups: list(brokerGroup),
   events: list(replicaEvent),
   gaps,
-  /** Of the topics of applications, if the brokers tell that; otherwise of all topics. */
+  /** The rate of the applications' topics, if the brokers report it; otherwise of all topics. */
   inPerSecond: figure,
   outPerSecond: figure,
   topicCount: number,
@@ -205,7 +205,7 @@ export const users = object({
       isManaged: flag,
       isTenantAdmin: flag,
       hasPassword: flag,
-      /** Empty if it has none, like the next two. */
+      /** This field and the next two are empty if the user has no such value. */
       tenant: text,
       tokenSubject: text,
       certificateSubject: text,

@@ -24,11 +24,11 @@ const scanFields = {
   /** Continues the list. */
   cursor: text,
   hasMore: flag,
-  /** How many messages were read to find these. */
+  /** How many messages were read to find the listed ones. */
   scanned: number,
   /** Why brokers have refused to read some of the queues. */
   refusals: list(text),
-  /** The newest message of the topic was stored then. A tail asks from there on. */
+  /** The store time of the topic's newest message. A live tail asks from this time on. */
   newestTimestamp: number,
   gaps,
 };
@@ -62,7 +62,7 @@ export const message = object({
   reconsumeTimes: number,
   priority: orNull(text),
   liteTopic: orNull(text),
-  /** Its OpenTelemetry trace. Only a sampled one has a `url`, and only with the option `traceUrl`. */
+  /** The OpenTelemetry trace. Only a sampled trace has a `url`, and only with the option `traceUrl`. */
   trace: orNull(object({ id: text, url: orNull(text) })),
   /** Why the body cannot be decompressed. It is then shown as it is stored. */
   bodyError: orNull(text),
@@ -146,7 +146,7 @@ export const job = object({
   total: figure,
   notes: list(finding),
   error: orNull(text),
-  /** The input of the action `restore-offsets` that takes this one back. */
+  /** The input of the action `restore-offsets` that undoes this action. */
   undo: orNull(
     object({
       group: text,

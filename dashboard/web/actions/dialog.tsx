@@ -13,13 +13,13 @@ import { sentencesOf, showCount, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 
 export interface ActionForm {
-  /** Its name in the API. */
+  /** The name of the action in the API. */
   readonly action: string;
   readonly title: string;
   /** Without fields, the preview comes at once. */
   readonly fields?: readonly Field[];
   readonly inputOf: (entered: Input) => Input;
-  /** Where the page goes after it has succeeded. */
+  /** Where the page goes after the action has succeeded. */
   readonly next?: (input: Input) => string;
 }
 
@@ -60,7 +60,7 @@ function Dialog({ form }: { readonly form: ActionForm }) {
   useLayoutEffect(() => {
     element.current?.showModal();
     if (fields.length === 0) ask();
-    // It belongs to the view that it was opened in.
+    // The dialog belongs to the view that it was opened in.
     const leave = (): void => opened.set(undefined);
     addEventListener('hashchange', leave);
     return () => removeEventListener('hashchange', leave);

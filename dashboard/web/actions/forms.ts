@@ -21,7 +21,7 @@ export function formOf(
   return { action, title, fields, inputOf: (entered) => ({ ...fixed, ...entered }) };
 }
 
-/** Sends only the fields that the person has changed, because the others may differ between brokers. */
+/** Sends only the fields that the person has changed, because other fields may differ by broker. */
 function editForm(
   action: string,
   title: string,

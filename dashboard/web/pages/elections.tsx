@@ -73,7 +73,7 @@ interface TimeLineProps {
   readonly nowTimestamp: number;
 }
 
-/** The table beside it says the same, so screen readers skip it. */
+/** Screen readers skip the time line, because the table beside it says the same. */
 export function TimeLine({ group, events, nowTimestamp }: TimeLineProps) {
   const recent = events.filter(({ timestamp }) => nowTimestamp - timestamp < SPAN_MS.max);
   const spanMs = Math.max(
@@ -123,7 +123,7 @@ export function TimeLine({ group, events, nowTimestamp }: TimeLineProps) {
   );
 }
 
-/** Who was the master when. Without an election, the present master has been it since its start. */
+/** Who was the master at which time. Without an election, the master has had the role since its start. */
 function termsOf({ replicas }: BrokerGroup, events: readonly ReplicaEvent[], nowTimestamp: number) {
   const terms = [];
   let to = nowTimestamp;

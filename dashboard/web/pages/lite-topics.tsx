@@ -1,4 +1,4 @@
-/** Lite topics: the look-up of one under its parent, and those in which a group is behind. */
+/** Looks up a lite topic under its parent, and lists the lite topics in which a group is behind. */
 import { addressOf, linkTo, useView } from '../address.ts';
 import type { Group, LiteTopics } from '../answers.ts';
 import { useApi } from '../api.ts';

@@ -121,7 +121,7 @@ function Tail({ topic, query }: Selection) {
     const read = async (): Promise<void> => {
       let problem: Problem | undefined;
       if (!document.hidden) {
-        // Without a filter, all viewers ask the same and share one read.
+        // Without a filter, all viewers make the same request and share one read.
         const from = Object.values(query).some(Boolean) ? data?.newestTimestamp : undefined;
         try {
           data = joined(

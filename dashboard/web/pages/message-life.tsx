@@ -1,4 +1,4 @@
-/** The life of a message: the steps until it is in its topic, then those in each group. */
+/** The life of a message: the steps until it is in its topic, then the steps in each group. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { formOf } from '../actions/forms.ts';
 import { addressOf, pathOfMessage } from '../address.ts';

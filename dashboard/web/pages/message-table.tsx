@@ -10,7 +10,7 @@ import { showBytes, showCount } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 
 const PAGE_MESSAGES = 50;
-/** A scan for rare messages pauses after so many requests, until the person asks for more. */
+/** A scan for rare messages pauses after this many requests, until the person asks for more. */
 const REQUESTS_MAX = 10;
 
 export function keyOfMessage(message: MessageSummary): string {

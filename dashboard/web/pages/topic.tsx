@@ -103,7 +103,7 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
   );
 }
 
-/** A grant does not open these. */
+/** A grant does not open these tabs. */
 function ownersTabsOf(topic: string) {
   if (!may('viewer', topic) && may('viewer', topic, 'Get')) return [];
   return [

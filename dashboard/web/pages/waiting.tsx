@@ -1,4 +1,4 @@
-/** Why has it not arrived yet? Delayed messages and open transactions, of all topics or of one. */
+/** Messages that have not arrived yet: delayed messages and open transactions, of one topic or all. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { formOf } from '../actions/forms.ts';
 import { addressOf, linkTo, useView } from '../address.ts';

@@ -22,7 +22,7 @@ export function TextFilter({ label }: { readonly label: string }) {
 interface ChoiceProps {
   readonly field: string;
   readonly label: string;
-  /** The first is the default. */
+  /** The first option is the default. */
   readonly options: Options;
 }
 

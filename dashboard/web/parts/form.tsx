@@ -11,7 +11,7 @@ export interface Field {
   readonly isNeeded?: true;
   readonly hint?: string;
   readonly placeholder?: string;
-  /** It is shown only while another field has this value, or any value. */
+  /** The field is shown only while another field has this value, or any value. */
   readonly onlyIf?: readonly [name: string, value?: string];
 }
 

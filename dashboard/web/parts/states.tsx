@@ -26,7 +26,7 @@ interface NoticeProps {
   readonly children?: ComponentChildren;
   readonly end?: ComponentChildren;
   readonly role?: 'alert' | 'status';
-  /** The kind of the finding that it shows. */
+  /** The kind of the finding that is shown. */
   readonly kind?: string;
 }
 
@@ -75,7 +75,7 @@ export function Partial({ gaps }: { readonly gaps: Gaps }) {
   );
 }
 
-/** What a list says when it is empty. With a silent broker, that is not known. */
+/** What an empty list says. With a silent broker, it is not known whether the list is empty. */
 export function emptyText(gaps: Gaps, title: string): [string] {
   return [gaps.length === 0 ? title : t('None on the brokers that answer')];
 }

@@ -1,4 +1,4 @@
-/** A table whose columns are data. The server sorts and pages long lists; others are cut at first. */
+/** A table whose columns are data. The server sorts and pages long lists; other lists start cut off. */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { changeQuery } from '../address.ts';

@@ -434,7 +434,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
   ],
 };
 
-/** The timeout that a broker asks for. With a shorter one it would be lost between two heartbeats. */
+/** The timeout that a broker asks for. With less, it would count as dead between two heartbeats. */
 export function heartbeatTimeoutMs(
   config: BrokerConfig,
   option: 'brokerNotActiveTimeoutMillis' | 'controllerHeartBeatTimeoutMills',

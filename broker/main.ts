@@ -57,7 +57,7 @@ export interface BrokerOptions {
    * to it.
    */
   readonly configFile?: string | undefined;
-  /** Names of the options that were set explicitly; if absent, all were. */
+  /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
   /** Further labels of all its metrics. */
   readonly labels?: Readonly<Record<string, string>>;
@@ -77,21 +77,18 @@ export interface Broker extends AsyncDisposable {
   readonly requests: readonly string[];
   /** The current role, master or slave. */
   readonly role: BrokerRole;
-  /** What it has stored and copied, for tools in the same process. */
+  /** What the broker has stored and copied, for tools in the same process. */
   readonly store: MessageStore;
   readonly replication: Replication;
   readonly site: Site | undefined;
   /** Whether the broker is running and clients can find it. */
   ready(): boolean;
-  /** Takes over values of options that may change while it runs. Its file stays as it is. */
+  /** Applies new values of live options. The broker's file stays as it is. */
   follow(changes: Partial<BrokerConfig>): void;
   close(): Promise<void>;
 }
 
-/**
- * The second port is the first one minus this. It serves no pulls, so that sends never wait behind
- * them.
- */
+/** The second port is this much below the first. It serves no pulls, so sends never wait behind them. */
 export const FAST_PORT_BELOW = 2;
 const DEPOSED = 'service not available now: this broker is no longer the master';
 
@@ -181,7 +178,7 @@ function isReady({ group, keyRotation }: BrokerParts, registration: Registration
 
 async function loadTables(parts: BrokerParts): Promise<void> {
   const { delivery, group, journal, store, tables, userSharing } = parts;
-  // A configured master waits for a repair here, an elected one in `prepareToLead`.
+  // A configured master waits for a repair here; an elected master waits in `prepareToLead`.
   const { journalOffset, lacksJournalled } = tables.metadata;
   const first = lacksJournalled ? 0 : journalOffset;
   if (group.role.isMaster && first !== undefined) {
@@ -354,7 +351,7 @@ async function serveGroup(
   { config, group: { replication, role }, noteRefusal, runtime }: BrokerParts,
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
-  // It passes on the bytes of clients, who do their own handshakes.
+  // The group port only passes on the bytes of clients, who do their own TLS handshakes.
   const { clock, disk, network } = plainOf(runtime);
   const { bindAddress: host, groupListenPort: port } = config;
   const groupAddress = parseAddress(config.groupAddress);
@@ -371,7 +368,7 @@ async function serveGroup(
     address: { host, port },
     server,
     replication,
-    // Each has two connections, and the broker has clients of its own.
+    // Each relay has two connections, and the broker has clients of its own.
     relaysMax: connectionsMaxOf(disk, 1 / 4),
     noteRefusal,
   });

@@ -10,7 +10,7 @@ import { LiteLags } from './lite-lag.ts';
 
 const PLAIN = '%LMQ%';
 const GROUPS_MAX = 100;
-/** The first offset of a queue may need a read. Beyond so many, queues count from 0. */
+/** Finding a queue's first offset may need a read. After this many reads, queues count from 0. */
 const READS_MAX = 10_000;
 /** Names of queues and of their readers in one answer: about 2 MiB. */
 const LISTED_CHARACTERS_MAX = 2_000_000;

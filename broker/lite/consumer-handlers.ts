@@ -1,6 +1,6 @@
 /**
- * Requests of lite consumers. Those that they share with other POP consumers are passed on unless they
- * name a lite topic. As there, a request with an expired receipt handle succeeds and changes nothing.
+ * Requests of lite consumers. Requests that ordinary POP consumers also send are passed on unless they
+ * name a lite topic. As in POP, a request with an expired receipt handle succeeds and changes nothing.
  */
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import {
@@ -130,8 +130,8 @@ export function startPop(
 }
 
 /**
- * Send a response with messages only when the journal is safe. Otherwise a failover could lose an earlier
- * acknowledgement, and the consumer would get an older message after these.
+ * Send a response with messages only when the journal is safe. Otherwise a failover could lose an
+ * earlier acknowledgement, and the consumer would get an older message after newer ones.
  */
 export function responseOf({ bytes, counts, invisibleMs, outcome, popMs, records }: Popped) {
   const header = {
@@ -161,7 +161,7 @@ async function pop(
   return connection.countUntil(Promise.resolve(lite.journal.whenSafe(response)), popped.bytes);
 }
 
-/** Other groups get such messages from the parent or as dead letters, and may name the lite topic too. */
+/** Unbound groups get lite messages from the parent or as dead letters, and may name the lite topic. */
 export function isLite({ parts }: LiteConsumers, { consumerGroup, liteTopic }: AckHeader): boolean {
   if (!liteTopic) return false;
   return groupAttribute(parts.groups.peek(consumerGroup), 'lite.bind.topic') !== undefined;
@@ -186,7 +186,7 @@ function requireTarget({ journal, parts }: LiteConsumers, header: AckHeader): Ta
   return { queue, group, liteTopic, offset, popMs };
 }
 
-/** Throws a `Failure` if it is refused. The answer must wait until the journal is safe. */
+/** Throws a `Failure` to refuse the request. The answer must wait until the journal is safe. */
 export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
   const { journal, locks } = lite;
   const target = requireTarget(lite, header);
@@ -202,7 +202,7 @@ export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
   if (isNext && wasPopped(lite, queue, target)) journal.commit(queue.name, group, offset + 1);
 }
 
-/** Before this broker became the master. The time rules out a former lite topic, but no lost log. */
+/** Whether a former master popped it. The time rules out a former lite topic, but not a lost log. */
 function wasPopped({ parts }: LiteConsumers, queue: LightQueue, { offset, popMs }: Target) {
   if (parts.lostOffsets.isReused({ topic: queue.name, queueId: 0 }, offset)) return false;
   return (parts.store.lightStoreTimeOf(queue, offset) ?? Infinity) <= popMs;

@@ -1,6 +1,6 @@
 /**
  * The fast paths of lite pops and acknowledgements. They read the header in place and answer without
- * promises; the work itself is that of `consumer-handlers.ts`, which also takes all unusual headers.
+ * promises. `consumer-handlers.ts` does the work itself, and also takes all unusual headers.
  */
 import {
   ACCESS_FIELDS,
@@ -40,7 +40,7 @@ const DONE: Outgoing = { code: responseCodes.SUCCESS };
 
 export interface FastLiteParts {
   readonly lite: LiteConsumers;
-  /** Gets the time of each request, as from the dispatcher. */
+  /** Gets the duration of each request, like the hook of the dispatcher. */
   readonly onDone: (name: string, code: number, durationMs: number) => void;
 }
 
@@ -123,7 +123,7 @@ function readPop(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
   };
 }
 
-/** A request until its answer. */
+/** The state of a request until it is answered. */
 class OpenRequest implements PopListener, SafetyWaiter {
   readonly flag = 0;
   readonly opaque: number;

@@ -210,7 +210,7 @@ function subscribersOf(lite: LiteConsumers, parent: string, liteTopic: string) {
     });
 }
 
-/** Returns the minutes after which its lite topics expire. */
+/** Returns the minutes after which the parent's lite topics expire. */
 function requireParent({ parts: { topics } }: LiteConsumers, name: string): number {
   const topic = topics.find(name);
   if (topic === undefined) throw new Failure('TopicNotFound', `Topic ${name} does not exist`);

@@ -1,6 +1,6 @@
 /**
- * Light queues and lite topics as the rest of the broker sees them. A broker without any has no timer
- * for them, and writes nothing.
+ * Light queues and lite topics as the rest of the broker sees them. A broker without light queues has
+ * no timer for them, and writes nothing.
  */
 import { halvesOf, isLightName, liteQueueOf } from '../../protocol/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
@@ -76,7 +76,7 @@ export class LightService {
 
   /** Appends changes that may remove queues. Returns false if the store refuses. */
   remove(changes: readonly JournalChange[]): boolean {
-    // Even after a refusal, some of them may be in the log.
+    // Even after a refusal, some of the changes may be in the log.
     for (const [kind, name] of changes) {
       if (kind !== 'remove') continue;
       this.lite.unlock(name);

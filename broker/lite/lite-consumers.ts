@@ -125,7 +125,7 @@ export class LiteConsumers {
     if (this.#woken.size > 0) this.parts.schedule();
   }
 
-  /** Lets the pops search again whose subscribers got a ready lite topic. */
+  /** Wakes the pops whose subscribers have got a ready lite topic. */
   wakeUnlessGathering(turn: EndingTurn): void {
     if (this.#woken.size === 0) return;
     if (this.#gathering.goesOn(this.#woken.size, turn)) {

@@ -1,6 +1,6 @@
 /**
  * The clients of one group, and the lite topics that they have subscribed to. A million subscriptions
- * must fit, so lite topics are numbers here. It is only in memory: clients repeat their subscriptions.
+ * must fit, so lite topics are numbers here. Nothing is saved: clients repeat their subscriptions.
  *
  * The clients of a wildcard group share one subscriber, which has a lite topic only while it is ready.
  */
@@ -12,7 +12,7 @@ import type { HeldRequest } from '../clients/held-requests.ts';
 /** A request that waits for messages. */
 export interface WaitingPop extends HeldRequest {
   readonly client: LiteClient | undefined;
-  /** The subscriber among whose pops it waits. */
+  /** The subscriber in whose list this pop waits. */
   readonly waitsAt: Subscriber | undefined;
   /** Searches again, and answers if it finds messages or is refused. */
   attempt(): void;
@@ -20,7 +20,7 @@ export interface WaitingPop extends HeldRequest {
 
 export class Subscriber {
   readonly topics = new Set<number>();
-  /** Those that may have unread messages, the oldest first. */
+  /** The lite topics that may have unread messages, the oldest first. */
   readonly ready = new Set<number>();
   readonly pops = new Set<WaitingPop>();
   /** A new iterator would pass all deleted items again. */
@@ -37,15 +37,15 @@ export class Subscriber {
 export class LiteClient extends Subscriber {
   readonly id: string;
   connection: ServerConnection;
-  /** Lite topics that it has lost to another client, until it stops naming them. */
+  /** Lite topics that the client has lost to another client, until it stops naming them. */
   readonly evicted = new Set<string>();
-  /** Whether it has named all its lite topics since this broker became the master. */
+  /** Whether the client has named all its lite topics since this broker became the master. */
   isComplete = false;
   seenMs = 0;
   /** By the wall clock. */
   lastPopMs = 0;
   lastConsumeMs = 0;
-  /** The lite topics of its last answer. */
+  /** The lite topics of the last answer to the client. */
   attempt: { readonly id: string; readonly liteTopics: readonly string[] } | undefined;
 
   constructor(id: string, connection: ServerConnection) {
@@ -58,7 +58,7 @@ export class LiteClient extends Subscriber {
 export class LiteGroup {
   readonly name: string;
   readonly parent: string;
-  /** Of the names of its light queues. */
+  /** The prefix of the names of the group's light queues. */
   readonly prefix: string;
   readonly clients = new Map<string, LiteClient>();
   readonly wildcard: Subscriber | undefined;
@@ -66,7 +66,7 @@ export class LiteGroup {
   /** The settings that were last found to fit. A change makes a new object. */
   checkedSettings: object | undefined = {};
   readonly #names: NameIndex;
-  /** By the number of the lite topic. Most have one. */
+  /** By the number of the lite topic. Most lite topics have one subscriber. */
   readonly #subscribers: (Subscriber | Set<Subscriber> | undefined)[] = [];
 
   constructor(name: string, parent: string, isWildcard: boolean, seed: number) {
@@ -116,7 +116,7 @@ export class LiteGroup {
     return true;
   }
 
-  /** Marks the lite topic as ready for its subscribers, and adds those that wait to `woken`. */
+  /** Marks the lite topic as ready for its subscribers, and adds the waiting subscribers to `woken`. */
   offer(liteTopic: string, woken: Set<Subscriber>): void {
     const { wildcard } = this;
     const number = wildcard ? this.subscribe(wildcard, liteTopic) : this.#names.find(liteTopic);

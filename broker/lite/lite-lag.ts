@@ -7,17 +7,17 @@ import { liteQueueOf } from '../../protocol/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 
-/** A result for metrics is used again for this long, for each light queue: 30 s for a million. */
+/** Metrics reuse a result for this long per light queue: 30 s for a million queues. */
 const KEPT_MS_PER_QUEUE = 0.03;
 
 export interface GroupLag {
   readonly messages: number;
-  /** The lite topics with the most unread messages, and those with the oldest. Each is sorted. */
+  /** The lite topics with the most unread messages, and with the oldest. Each list is sorted. */
   readonly largest: readonly LiteLag[];
   readonly oldest: readonly LiteLag[];
 }
 
-/** A lite topic with unread messages, and the log offset of the first. */
+/** A lite topic with unread messages, and the log offset of the first unread message. */
 interface Behind {
   readonly liteTopic: string;
   readonly consumerOffset: number;
@@ -55,7 +55,7 @@ export class LiteLags {
     const isKept = clock.monotonicMs() < this.#keptUntilMs;
     const measured = new Map<string, number>();
     for (const [parent, groups] of this.boundGroups()) {
-      // A group that also reads the parent has the same series for that.
+      // A group that also reads the parent topic already has this series for the parent.
       for (const group of groups.filter((name) => !offsets.has(parent, name))) {
         let messages = isKept ? this.#kept.get(group) : undefined;
         const steps = this.measure(group, parent, 0);

@@ -1,6 +1,7 @@
 /**
- * The locks of popped lite topics: a group gets nothing more from one until its messages are
- * acknowledged or visible again. They are only in memory, so a new master delivers those messages again.
+ * The locks of popped lite topics: a group gets nothing more from a lite topic until its messages are
+ * acknowledged or visible again. Locks are only in memory, so a new master delivers those messages
+ * again.
  *
  * A lock stays after its time, because it counts the deliveries. Bound: `LOCKS_MAX`; at that number,
  * the locks whose time is up are dropped, and then no more lite topics are popped.
@@ -26,7 +27,7 @@ export class LiteLocks {
   readonly #onOver: (lock: LiteLock) => void;
   readonly #byGroup = new Map<string, Map<string, LiteLock>>();
   readonly #over = new Set<LiteLock>();
-  /** No lock ends before this. Most are removed long before their end, so they are not sorted. */
+  /** No lock ends before this time. Most locks are removed long before, so they are not sorted. */
   #dueMs = Number.POSITIVE_INFINITY;
   #timer: Timer | undefined;
 

@@ -1,6 +1,7 @@
 /**
- * One pop of a lite consumer until its answer. It names no queue: it reads the lite topics that are
- * ready for its client, and locks each of them. A notification only waits until there is one.
+ * One pop of a lite consumer until its answer. The pop names no queue: it reads the lite topics that
+ * are ready for its client, and locks each of them. A notification only waits until a lite topic is
+ * ready.
  */
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -25,7 +26,7 @@ const NONE: readonly string[] = [];
 
 export interface LitePopRequest {
   readonly connection: ServerConnection;
-  /** Whose quota counts; may be empty. */
+  /** The user whose quota counts; may be empty. */
   readonly userName: string;
   readonly topic: string;
   readonly consumerGroup: string;
@@ -45,11 +46,11 @@ export interface Popped {
   readonly invisibleMs: number;
   readonly records: readonly Buffer[];
   readonly bytes: number;
-  /** How often each was delivered before. */
+  /** How often each message was delivered before. */
   readonly counts: readonly number[];
 }
 
-/** Exactly one of these is called, once. */
+/** Exactly one of these methods is called, once. */
 export interface PopListener {
   onPopped(popped: Popped): void;
   onRefused(error: unknown): void;
@@ -97,7 +98,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
     this.#end('nothing');
   }
 
-  /** `loaded` are lite topics that it has taken before, and whose messages are in memory now. */
+  /** `loaded` are lite topics that this pop has taken before, and whose messages are in memory now. */
   #run(loaded: readonly string[]): void {
     const former = this.#group;
     this.waitsAt?.pops.delete(this);
@@ -110,7 +111,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
       this.#listener.onRefused(error);
     }
     if (former === undefined) return;
-    // For those that it has not locked.
+    // Offers the lite topics again that this pop has not locked.
     for (const liteTopic of loaded) this.#lite.offerIfUnread(former, liteTopic);
   }
 
@@ -202,7 +203,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
     return isLoading;
   }
 
-  /** Answers if the lite topics have messages for it. */
+  /** Answers if the lite topics have messages for this pop. */
   #deliver(topic: Topic, group: LiteGroup, liteTopics: readonly string[]): boolean {
     if (liteTopics.length === 0) return false;
     const { clock, delivered, quotas } = this.#lite.parts;
@@ -239,7 +240,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
     return true;
   }
 
-  /** Takes the lite topic's next messages unless it is locked. It stays ready if they do not fit. */
+  /** Takes the next messages of an unlocked lite topic. The topic stays ready if they do not fit. */
   #take(group: LiteGroup, liteTopic: string, taken: Taken): void {
     const { locks } = this.#lite;
     const former = locks.find(group.name, liteTopic);

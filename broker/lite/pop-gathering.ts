@@ -1,12 +1,13 @@
 /**
- * Decides when the waiting pops of a fully loaded broker are answered. Most of its work is for each pop
- * and not for each message. So if very many pops would get a message or two, they wait for more while
- * the broker has other requests to serve. A pop that finds messages when it arrives never waits.
+ * Decides when the waiting pops of a fully loaded broker are answered. The broker's work depends mostly
+ * on the number of pops, not of messages. So if very many pops would get a message or two, they wait
+ * for more while the broker has other requests to serve. A pop that finds messages on arrival never
+ * waits.
  */
 import type { EndingTurn } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
-/** After a turn of this length, the requests of the next one are already there. */
+/** After a turn of this length, the requests of the next turn are already there. */
 const BUSY_TURN_MS = 10;
 /** Fewer pops are too small a part of such a turn. */
 const POPS_MIN = 64;

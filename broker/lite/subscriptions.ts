@@ -25,7 +25,7 @@ interface Member {
   readonly client: LiteClient;
 }
 
-/** Resolves when the offsets that it sets are safe. */
+/** Resolves when the offsets that the changes set are safe. */
 export function changeSubscriptions(
   lite: LiteConsumers,
   body: Buffer,
@@ -99,7 +99,7 @@ function add(
       `Cannot subscribe to single lite topics: group ${change.group} has lite.sub.wildcard, so it gets all`,
     );
   }
-  // Its pops are refused with the reason.
+  // The client learns the reason when its pops are refused.
   if (groupAttribute(settings, 'lite.bind.topic') !== topic) return;
   const liteTopics = new Set(isWildcard ? [] : liteTopicSet);
   requireAcceptable(lite, change, liteTopics);
@@ -177,7 +177,7 @@ function addOne(
   for (const other of isExclusive ? group.subscribersOf(liteTopic) : []) {
     if (other === client || !(other instanceof LiteClient)) continue;
     group.unsubscribe(other, liteTopic);
-    // A client clears them every 30 seconds.
+    // A client clears its evictions every 30 seconds.
     if (other.evicted.size < EVICTED_MAX) other.evicted.add(liteTopic);
     notifyEvicted({ group, client: other }, liteTopic);
     if (groupAttribute(settings, 'lite.sub.reset.offset.exclusive')) {
@@ -191,7 +191,7 @@ function addOne(
   lite.offerIfUnread(group, liteTopic);
 }
 
-/** A repeat that was sent before its client learned of an eviction must not undo that. */
+/** A repeated list that the client sent before it learned of an eviction must not undo the eviction. */
 function replaceAll(lite: LiteConsumers, member: Member, liteTopics: ReadonlySet<string>): void {
   const { client, group } = member;
   for (const liteTopic of client.evicted) {
@@ -251,7 +251,7 @@ function offsetBy(
   { type, value }: OffsetOption,
 ): number | undefined {
   if (type === 'OFFSET') return value;
-  // As in RocketMQ it counts back from the group's offset. A new group counts from the end.
+  // As in RocketMQ, `TAIL_N` counts back from the group's offset. A new group counts from the end.
   if (type === 'TAIL_N') return (journal.offsetOf(queue, group.name) ?? queue.maxOffset) - value;
   if (value === POLICY.beginning) return 0;
   return value === POLICY.end ? queue.maxOffset : undefined;

@@ -1,6 +1,6 @@
 /**
- * `gantry-damage`, beside `config/`: a start was refused because of a damaged metadata file. The
- * next start may find an old copy in its place, which looks like any other.
+ * `gantry-damage`, beside `config/`: a start was refused because of a damaged metadata file. The next
+ * start may find an old copy in the damaged file's place, and could not tell it from a current file.
  */
 import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
 

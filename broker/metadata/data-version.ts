@@ -6,7 +6,7 @@ export const noVersion: DataVersion = { counter: 0, stateVersion: 0, timestamp: 
 
 export function nextVersion(version: DataVersion, wallMs: number): DataVersion {
   const { counter, stateVersion } = version;
-  // A loaded counter may have any value. Like Java's, it wraps after the largest one.
+  // A loaded counter may have any value. Like Java's counter, it wraps after the largest value.
   const next = int64Of(BigInt.asIntN(64, BigInt(counter) + 1n));
   return { counter: next, stateVersion, timestamp: wallMs };
 }

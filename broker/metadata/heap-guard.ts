@@ -1,6 +1,6 @@
 /**
- * Each table has a limit of its own, but all of them together can still fill the heap. While it is
- * nearly full, no table takes new entries, so that the broker goes on with those that it has.
+ * Each table has a limit of its own, but all tables together can still fill the heap. While the heap is
+ * nearly full, no table takes new entries, so that the broker can go on with the existing entries.
  */
 import type { Clock, Disk } from '../../runtime/mod.ts';
 

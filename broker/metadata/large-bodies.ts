@@ -1,9 +1,8 @@
 /**
- * Encodes bodies with large tables in steps, so that other requests are served in between. The
- * bodies wait in a queue, so a turn of the event loop does not get longer when many clients ask at
- * once.
+ * Encodes bodies with large tables in steps, so that other requests are served in between. The bodies
+ * wait in a queue, so a turn of the event loop does not get longer when many clients ask at once.
  *
- * Bound: `WAITING_MAX` bodies. Further ones of clients are refused.
+ * Bound: `WAITING_MAX` bodies. Further requests of clients are refused.
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';

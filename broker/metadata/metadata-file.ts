@@ -1,10 +1,10 @@
 /**
  * One JSON file in the store's `config` folder, in RocketMQ's format. Next to it is a copy with the
  * suffix `.bak`: the previous version, or after a clean stop the newest one. A file that fails its
- * checksum (`JsonChecksum`) counts as unreadable, and `load` gives one to a file that needs it.
+ * checksum (`JsonChecksum`) counts as unreadable. `load` adds a checksum to a file that needs one.
  *
- * Invariant: a new version is renamed to its final name only after it is on disk. So a crash during
- * a save loses at most the change being saved and never leaves an unreadable file.
+ * Invariant: a new version is renamed to its final name only after it is on disk. So a crash during a
+ * save loses at most the change being saved and never leaves an unreadable file.
  */
 import { Failure } from '../../protocol/mod.ts';
 import {

@@ -60,7 +60,7 @@ export interface MetadataTables {
   readonly users: Saved<UserTable> & { readonly tenants: { readonly all: { size: number } } };
   readonly tier: Saved<TierCatalogTable>;
   readonly orders: Saved<OrderInfoTable>;
-  /** Undefined if they are not saved. */
+  /** Undefined if locks are not saved. */
   readonly locks: Saved<LockOwners> | undefined;
 }
 
@@ -115,13 +115,13 @@ export class Metadata {
   #hasOffsets = false;
   /** The files that every broker with a metadata journal has. */
   readonly #journalled: readonly Pick<TableFile<unknown>, 'ensure' | 'isLost'>[];
-  /** It exists only after the first change of users. */
+  /** This file exists only after the first change of users. */
   readonly #usersFile: TableFile<UserTable>;
-  /** It exists only after the first upload. */
+  /** This file exists only after the first upload. */
   readonly #tierFile: TableFile<TierCatalogTable>;
-  /** Those of the two files that existed at the last save of the offsets. */
+  /** Which of the two files above existed at the last save of the offsets. */
   #expected: readonly Pick<TableFile<unknown>, 'isLost'>[] = [];
-  /** It exists only after the first lock. */
+  /** This file exists only after the first lock. */
   readonly #locksFile: TableFile<LockOwners> | undefined;
   #journalOffset: number | undefined;
   readonly #damage: DamageNote;
@@ -191,8 +191,9 @@ export class Metadata {
   }
 
   /**
-   * The files include the metadata journal before this offset; undefined if they were not made from
-   * it. It is a member of `consumerOffset.json`, which programs that do not know it save without it.
+   * The files include the metadata journal before this offset; undefined if they were not made from it.
+   * The offset is a member of `consumerOffset.json`. Programs that do not know it save the file without
+   * it.
    */
   get journalOffset(): number | undefined {
     return this.#journalOffset;
@@ -200,7 +201,7 @@ export class Metadata {
 
   set journalOffset(offset: number | undefined) {
     this.#offsetsTable.isUnsaved ||= offset !== this.#journalOffset;
-    // It moves forward only when all tables are on disk.
+    // The offset moves forward only when all tables are on disk.
     if ((offset ?? 0) > (this.#journalOffset ?? Infinity)) this.#damage.forget();
     this.#journalOffset = offset;
   }
@@ -216,13 +217,13 @@ export class Metadata {
     return this.#journalOffset !== undefined && isDamaged;
   }
 
-  /** Has all files of the journal's tables made, so that a missing one shows damage. */
+  /** Makes sure that all files of the journal's tables exist, so that a missing file shows damage. */
   ensureJournalled(): void {
     for (const file of this.#journalled) file.ensure();
     this.#schedule();
   }
 
-  /** Returns a function that tells whether the present state of all tables is on disk by then. */
+  /** Returns a function that tells whether the present state of all tables has reached the disk. */
   watchSaves(): () => boolean {
     const watches = [...this.#settings, ...this.#offsets].map((file) => file.watch());
     return () => watches.every((isSaved) => isSaved());
@@ -240,7 +241,7 @@ export class Metadata {
     this.#schedule();
   }
 
-  /** The number of such changes so far. */
+  /** How often `noteUrgentOffsets` has been called. */
   get urgentOffsets(): number {
     return this.#urgentOffsets;
   }

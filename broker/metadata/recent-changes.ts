@@ -9,7 +9,7 @@
 const GENERATIONS_MAX = 16;
 const KEYS_MAX = 65_536;
 
-/** Tells the metadata journal of a changed entry. Unless it is urgent, it may wait for a batch. */
+/** Tells the metadata journal of a changed entry. A change that is not urgent may wait for a batch. */
 export class Changes {
   onChange: (key: string, isUrgent: boolean) => void = () => undefined;
 
@@ -24,7 +24,7 @@ export interface Changed<V> {
   readonly cursor: string | undefined;
 }
 
-/** The keys that changed after `cursor` was issued, until the next one was. */
+/** The keys that changed after `cursor` was issued, and before the next cursor was issued. */
 interface Generation {
   readonly cursor: string;
   readonly keys: Set<string>;
@@ -72,7 +72,7 @@ export class RecentChanges<V> extends Changes {
   #issueCursor(): string {
     const newest = this.#generations.at(-1);
     if (newest?.keys.size === 0) return newest.cursor;
-    // The time distinguishes it from the cursors of an earlier process.
+    // The time distinguishes this cursor from the cursors of an earlier process.
     const cursor = `${this.#wallMs()}-${this.count}`;
     this.#generations.push({ cursor, keys: new Set() });
     if (this.#generations.length > GENERATIONS_MAX) this.#generations.shift();

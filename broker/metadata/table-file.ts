@@ -57,7 +57,7 @@ export class TableFile<T> {
     return this.#table.isUnsaved && !this.#isSaving;
   }
 
-  /** Returns a function that tells whether the present state of the table is on disk by then. */
+  /** Returns a function that tells whether the present state of the table has reached the disk. */
   watch(): () => boolean {
     const needed = this.#begun + Number(this.#table.isUnsaved);
     return () => this.#succeeded >= needed;
@@ -85,7 +85,7 @@ export class TableFile<T> {
     return this.#file.isLost;
   }
 
-  /** Has the file made if there is none. */
+  /** Makes sure that the file will be created if it does not exist. */
   ensure(): void {
     if (!this.isWhole) this.#table.isUnsaved = true;
   }

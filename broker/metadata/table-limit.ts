@@ -1,7 +1,8 @@
 /**
- * The limit for the number of topics or of consumer groups. What is created by its first use may
- * fill three quarters of it, so that a careless client leaves room for administrators. Entries that
- * exist, that the master has, or that the broker needs for them, are never refused.
+ * The limit for the number of topics or of consumer groups. Entries that are created by their first use
+ * may fill three quarters of the limit, so that a careless client leaves room for administrators.
+ * Entries that exist, that the master has, or that the broker needs for such entries, are never
+ * refused.
  */
 
 import { Failure } from '../../protocol/mod.ts';
@@ -21,7 +22,7 @@ export type Creator = 'firstUse' | 'administrator' | 'move';
 /** Throws a `Failure` if the table may not grow to `size` entries by adding `name`. */
 export type TableLimit = (size: number, name: string, creator: Creator) => void;
 
-/** Port to `limits/`. Throws a `Failure` if the tenant of this topic or group has enough of a table. */
+/** Port to `limits/`. Throws a `Failure` if the tenant of this topic or group has used up its share. */
 export type RequireShare = (
   name: string,
   table: {

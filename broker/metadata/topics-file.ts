@@ -29,7 +29,7 @@ import type { SavedFile } from './table-file.ts';
 const SMALL_TABLE = 5000;
 /** Maximum time until `topics.json` has all changes. */
 const BEHIND_MS = 10_000;
-/** The time in the checksum of a line. That of the file changes with each line. */
+/** The time in the checksum of a line. The file's own time would change with each line. */
 const NO_TIME = 0;
 
 export interface TopicsFileParts extends FileParts {
@@ -231,7 +231,7 @@ class LineFile {
   }
 }
 
-/** Undefined if it is damaged, or truncated by a crash. Lines of earlier versions have no checksum. */
+/** Undefined if the line is damaged or cut short. Lines of earlier versions have no checksum. */
 function readLine(line: Buffer): TopicChange | undefined {
   try {
     return verifyChecksum(line, NO_TIME) === 'damaged' ? undefined : topicChange.decode(line);

@@ -1,9 +1,9 @@
 /**
- * The sizes of messages by topic and type. They also say how many there were, so that a message is
- * counted once.
+ * The sizes of messages by topic and type. The histograms also give the number of messages, so that a
+ * message is counted only once.
  *
- * As in RocketMQ, a message that waits for its transaction or its time is counted in the topic in
- * which it waits. A delayed one is counted again when it arrives in its own.
+ * As in RocketMQ, a message that waits for its transaction or its time is counted in the topic in which
+ * it waits. A delayed message is counted again when it arrives in its own topic.
  */
 import { HistogramSeries } from '../../metrics/mod.ts';
 import {

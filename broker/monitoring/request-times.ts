@@ -12,7 +12,7 @@ import { pullNames } from '../pulling/pull-request.ts';
 import type { OnAnswered } from '../storing/acknowledgements.ts';
 
 const sendNames: readonly string[] = ['SEND_MESSAGE', 'SEND_MESSAGE_V2', 'SEND_BATCH_MESSAGE'];
-/** They count as long polling whenever they may wait. */
+/** These requests count as long polling whenever they may wait. */
 const polls: readonly string[] = ['POP_MESSAGE', 'NOTIFICATION'];
 const pulls: readonly string[] = pullNames;
 

@@ -1,9 +1,10 @@
 /**
  * Refuses requests about offsets that a client meant for another broker group. That happens when a
- * broker gets the former address of another one. The client would otherwise skip messages, or retry
+ * broker gets the former address of another broker. The client would otherwise skip messages, or retry
  * and commit the wrong ones. Clients before version 5 do not name the group.
  *
- * RocketMQ ignores the name, so programs may send any. Only a broker that may have moved checks it.
+ * RocketMQ ignores the name, so programs may send any name. Only a broker that may have moved checks
+ * it.
  */
 import { type brokerRequests, Failure, type Host } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';

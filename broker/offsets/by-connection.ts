@@ -1,4 +1,4 @@
-/** Values by connection and key. When it is full, the connection with the most entries loses them. */
+/** Values by connection and key. When the table is full, the connection with most entries loses them. */
 interface Connection {
   readonly closed: boolean;
 }

@@ -37,7 +37,7 @@ const COMMITS_PER_VERSION = 500;
 /** Learns of changes, so that commits at a slave can be merged with the offsets of its master. */
 export interface OffsetWatcher {
   onCommit(key: string, queueId: number, offset: number, former: number | undefined): void;
-  /** The entry is that of the master now. */
+  /** The entry has been replaced by the master's entry. */
   onCopied(key: string, entry: GroupOffsets | undefined): void;
   onDeleted(key: string): void;
   onReset(): void;
@@ -45,9 +45,9 @@ export interface OffsetWatcher {
 
 export class ConsumerOffsets {
   readonly #committed = new Map<string, Queues>();
-  /** The topics in `#committed` by group, so that a lookup of one group does not search all. */
+  /** The topics in `#committed` by group, so that a lookup of one group does not search all keys. */
   readonly #topics = new Map<string, Set<string>>();
-  /** The groups with any kind of offsets by topic, so that its deletion does not search all. */
+  /** The groups with any kind of offsets by topic, so that deleting a topic does not search all keys. */
   readonly #groups = new Map<string, Set<string>>();
   /**
    * How far each group has pulled, ahead of its commits. The difference is shown to operators as in
@@ -192,7 +192,7 @@ export class ConsumerOffsets {
     return this.#versions.size === 0 ? undefined : this.#versions.get(keyOf(topic, group));
   }
 
-  /** Both versions begin at the committed offsets, of which the group must have one. */
+  /** Both versions begin at the committed offsets. The group must have at least one. */
   beginVersions(topic: string, group: string, messages: string): VersionOffsets {
     const versions = { messages, at: 0, stable: new Map(), canary: new Map() };
     this.#setVersions(keyOf(topic, group), versions);

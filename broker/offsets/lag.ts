@@ -21,7 +21,7 @@ import { isSubscribed, type ProgressParts, progressIn } from './progress.ts';
 
 const WITHOUT_MEMBERS_MAX = 20_000;
 const READS_MAX = 5000;
-/** So many lags are measured together, and share their waits for the disk. */
+/** This many lags are measured together, and share their waits for the disk. */
 const LAGS_A_STEP = 32;
 const REMEMBERED_MAX = 100_000;
 /** An offset and a queue id fit into one safe integer. */
@@ -58,7 +58,7 @@ interface Reader {
 /** `undefined` when the measurement turns to the next group, which may have no lag. */
 type Step = Reader | undefined;
 
-/** One measurement, which goes on as far as somebody reads it. */
+/** One measurement, which advances only as far as somebody reads it. */
 interface Measurement {
   readonly lags: Lag[];
   readonly rest: Iterator<Step, void>;
@@ -117,7 +117,7 @@ export class Lags {
     return measurement;
   }
 
-  /** Returns false if there are no more. */
+  /** Returns false if nothing is left to measure. */
   #measureNext(measurement: Measurement): boolean {
     const { clock } = this.#parts;
     const { load, next } = measurement;
@@ -132,7 +132,7 @@ export class Lags {
     return true;
   }
 
-  /** After a load, the store times are remembered. If it has failed, the error comes now. */
+  /** After a load, the store times are remembered. If the load has failed, the error is thrown now. */
   #measureAll(measurement: Measurement): void {
     const { clock, store } = this.#parts;
     const { load, next } = measurement;
@@ -281,7 +281,7 @@ class StoreTimes {
 
   /**
    * Store time of the first existing message from `offset` on; `none` at the end of the queue.
-   * Undefined if it is unknown and the limit of reads is reached, unless it `isUrgent`.
+   * Undefined if the time is unknown and the limit of reads is reached, unless `isUrgent` is set.
    */
   find(queue: ConsumeQueue, offset: number, isUrgent: boolean): number | 'none' | undefined {
     if (offset >= queue.maxOffset) return 'none';

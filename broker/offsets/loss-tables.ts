@@ -2,9 +2,9 @@
  * What `lost-offsets.ts` must remember across restarts and masters: two tables of the metadata journal,
  * saved in `consumerOffset.json`. A group that has never lost its end or changed sites has no entry.
  *
- * The limit of positions is one for all tenants. At the limit, the existing positions stay and no new
- * one is noted. Each connection of a consumer without a position begins at the loss. So one tenant can
- * cause repeats for another, but no skips.
+ * All tenants share one limit of positions. At the limit, the existing positions stay and no new
+ * position is noted. Each connection of a consumer without a position begins at the loss. So one tenant
+ * can cause repeats for another, but no skips.
  */
 import type { ConsumerOffsetTable, LossEntry, PositionEntry } from '../../protocol/bodies/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
@@ -39,7 +39,7 @@ export class LossTables {
     if (hasRoom || entries.has(key)) this.positions.setEntry(key, position, !entries.has(key));
   }
 
-  /** Forgets those that were noted when the log was longer than `logEnd`. */
+  /** Forgets the positions that were noted when the log was longer than `logEnd`. */
   forgetPositions(logEnd = -1): void {
     for (const [key, { at }] of this.positions.entries) {
       if (at > logEnd) this.positions.setEntry(key, undefined);

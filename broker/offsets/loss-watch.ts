@@ -8,7 +8,7 @@ const WATCH_MS = 600_000;
 export interface LogLoss {
   readonly logEnd: number;
   readonly wallMs: number;
-  /** False if an earlier process has taken over. */
+  /** False if the takeover happened in an earlier process. */
   readonly isNew: boolean;
 }
 
@@ -27,8 +27,8 @@ export interface Takeover {
 
 /**
  * A generation that the journal does not name counts as a promotion, because its first master may have
- * died before it could say so. Consumers may stay at the former primary, so the watch then lasts until
- * the first messages that they would skip have expired.
+ * died before it could record it. Consumers may stay at the former primary, so the watch then lasts
+ * until the first messages that they would skip have expired.
  */
 export function lossAfter(
   before: LossEntry,

@@ -1,7 +1,7 @@
 /**
  * Keeps consumers from skipping messages after the end of the log was lost: in a power cut, a failover
- * to a slave that was behind, or the promotion of a standby. They may have read the lost messages, and
- * the new master gives the same queue offsets to new ones (ADR 68).
+ * to a slave that was behind, or the promotion of a standby. Consumers may have read the lost messages,
+ * and the new master gives the same queue offsets to new messages (ADR 68).
  *
  * This file starts and ends the checks, for the time that `loss-watch.ts` decides. The rules are in:
  *
@@ -39,7 +39,7 @@ const HOUR_MS = 3_600_000;
 /** The checks slow pulls down, so they do not last for months. */
 const TIERED_WATCH_HOURS_MAX = 72;
 const TICK_MS = 10_000;
-/** The limit of each table is one entry for this much memory. An entry needs about a tenth of it. */
+/** Each table may have one entry per this much memory. An entry really needs about a tenth of it. */
 const MEMORY_PER_ENTRY = 4096;
 const SET_BACK = 'Set a group back: it may have read messages that this master does not have';
 const LIMITED_COMMIT =
@@ -161,7 +161,7 @@ export class LostOffsets {
     this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
   }
 
-  /** Undefined if the pull may be served. Call `noteAnswer` then. */
+  /** Returns undefined if the pull may be served. In that case, call `noteAnswer`. */
   checkPull(
     place: GroupQueue,
     offset: number,
@@ -179,7 +179,7 @@ export class LostOffsets {
     this.#checks?.readers.noteAnswer(place, connection, answer);
   }
 
-  /** Whether a lost message may have had this offset too. */
+  /** Whether a lost message may also have had this offset. */
   isReused(queue: Queue, offset: number): boolean {
     return this.#checks !== undefined && offset >= this.#checks.ends.atLoss(queue);
   }

@@ -1,4 +1,4 @@
-/** Requests about offsets: those committed by groups, and the ends of queues. */
+/** Requests about offsets: the committed offsets of groups, and the ends of queues. */
 import {
   type brokerRequests,
   Failure,
@@ -131,9 +131,9 @@ function requireOffset(
   if (parts.isCatchingUp()) {
     throw new Failure('ServiceNotAvailable', 'This broker is catching up: ask the master');
   }
-  // If a group has no offset for a queue whose first message still exists, it starts there.
-  // So it does in an empty queue: a client that asked for the end later would skip the messages
-  // that come in between. Otherwise the client decides where to start.
+  // If a group has no offset for a queue whose first message still exists, it starts there. The same
+  // holds for an empty queue: a client that asked for the end later would skip the messages that come
+  // in between. Otherwise the client decides where to start.
   const queue = setZeroIfNotFound === false ? undefined : findQueue(parts, header);
   if (queue !== undefined && (isYoung(queue) || isEmpty(parts, queue))) {
     return Math.max(0, queue.servedFrom);
@@ -141,7 +141,7 @@ function requireOffset(
   throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
 }
 
-/** A slave cannot know that of a queue whose messages it has removed. */
+/** A slave that has removed a queue's messages cannot know whether the queue is empty. */
 function isEmpty({ role }: OffsetParts, queue: ConsumeQueue): boolean {
   return queue.servedFrom === queue.maxOffset && !role.leavesToMaster(queue, 0);
 }

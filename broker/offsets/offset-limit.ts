@@ -97,7 +97,7 @@ export class OffsetLimit {
   }
 }
 
-/** Keeps the result of a count that visits a whole table for a moment. */
+/** Caches the result of a count for a moment, because the count visits a whole table. */
 function recounted(clock: TableLimitParts['clock'], count: () => number): () => number {
   let result = 0;
   let untilMs = 0;

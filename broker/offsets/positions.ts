@@ -6,7 +6,7 @@ import type { PositionEntry } from '../../protocol/bodies/mod.ts';
 
 type Move = PositionEntry['setBack'];
 
-/** From where a consumer that asks for `offset` skips nothing. */
+/** The offset from which a consumer that asks for `offset` skips nothing. */
 export function safeStartOf(
   position: PositionEntry | undefined,
   offset: number,

@@ -35,7 +35,7 @@ export interface ProgressParts {
   readonly pop: PopProgressPort;
 }
 
-/** Whether `topic` is one of the subscribed topics, or the group's POP retry topic for one. */
+/** Whether `topic` is a subscribed topic, or the group's POP retry topic for a subscribed topic. */
 export function isSubscribed(
   subscribed: { has(topic: string): boolean },
   group: string,
@@ -55,7 +55,7 @@ export function queuesOf({ queuesMax, stored }: Topic): ConsumeQueue[] {
   return queues;
 }
 
-/** The progress of a group in each readable queue of a topic, or in those that are open. */
+/** The progress of a group in each readable queue of a topic, or only in the open queues. */
 export function progressIn(
   { offsets, pop }: ProgressParts,
   { config, name, queuesMax, stored }: Topic,

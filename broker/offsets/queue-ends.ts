@@ -1,4 +1,4 @@
-/** Where each queue ended at a loss. Below that, an offset means the same message in both logs. */
+/** Where each queue ended at a loss. Below that end, an offset means the same message in both logs. */
 import { firstFrom, type QueueStore, searchQueue } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Queue } from './group-queue.ts';
@@ -24,7 +24,7 @@ export class QueueEnds {
     this.#logEnd = logEnd;
   }
 
-  /** Call it from time to time: the loss may leave the disk. */
+  /** Call it from time to time: the log at the loss may be removed from the disk. */
   prepare(): void {
     if (this.#hasLeftDisk) this.#parts.tiered?.prepare(this.#logEnd);
   }

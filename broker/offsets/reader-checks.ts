@@ -1,13 +1,13 @@
 /**
  * The rule for a promotion. One member of a group may stay at the former primary while others work
- * here, so each reader (`readers.ts`) is checked by itself. An offset does not tell from which log it
- * is. So a pull or a commit counts only up to the highest of:
+ * here, so each reader (`readers.ts`) is checked by itself. An offset does not show which log it came
+ * from. So a pull or a commit counts only up to the highest of:
  *
  * - the end that the queue had at the loss;
  * - the group's commit or, for a consumer that keeps its own offsets, its position (`positions.ts`);
  * - what this master has told the same reader.
  *
- * Only offsets that count become commits and positions, so no message before those was skipped.
+ * Only offsets that count become commits and positions, so no message before them was skipped.
  * What another member has pulled does not count: that member may end before it consumes the messages.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
@@ -54,21 +54,21 @@ export interface PullAnswer {
 
 /** What a reader has last looked up in a queue. Programs also ask only to show their lag. */
 export interface Lookups {
-  /** It may go to exactly these offsets. */
+  /** The reader may go to exactly these offsets. */
   readonly end?: number;
   readonly byTime?: number;
-  /** It has asked for the start, as RocketMQ's client does before each `seek`. It may go anywhere. */
+  /** The reader asked for the start, as RocketMQ's client does before each `seek`. It may go anywhere. */
   readonly maySeek?: true;
 }
 
 /** The pulls of one reader for a group in a queue, as long as they leave no gap. */
 interface Reading {
-  /** The offset of the last pull, and the highest one for the next. */
+  /** The offset of the last pull, and the highest offset allowed for the next pull. */
   last: number;
   next: number;
-  /** It was sent to a slave, and comes back with a higher offset. */
+  /** The reader was sent to a slave, and comes back with a higher offset. */
   isAtSlave?: boolean;
-  /** Where it began, while the consumer is unknown. */
+  /** Where the reading began, while the consumer is unknown. */
   readonly uncheckedFrom?: number;
   readonly setBack?: SetBack;
   readonly staleUntilMs?: number;
@@ -197,7 +197,8 @@ export class ReaderChecks {
       ? first
       : this.#startOf(place, first, progress);
     if (to === first) return { last: offset, next: offset };
-    // A heartbeat or a commit will tell who it is. Until then, each new connection would repeat all.
+    // A heartbeat or a commit will identify the reader. Until then, each new connection would repeat
+    // all.
     if (progress === undefined && offset <= ends.now(place)) {
       return { last: offset, next: offset, uncheckedFrom: first };
     }
@@ -209,7 +210,7 @@ export class ReaderChecks {
     return { last: to, next: to, setBack, staleUntilMs: clock.monotonicMs() + staleMs };
   }
 
-  /** From where a consumer that asks for `offset` skips nothing. */
+  /** The offset from which a consumer that asks for `offset` skips nothing. */
   #startOf(place: GroupQueue, offset: number, progress: Progress): number {
     const { ends, offsets } = this.#parts;
     if (typeof progress === 'number') {

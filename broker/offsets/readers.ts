@@ -20,7 +20,7 @@ export class Readers {
     return this.#byConnection.get(connection) ?? connection;
   }
 
-  /** The name includes the user, so that nobody can act as the client of another one. */
+  /** The name includes the user, so that nobody can act as the client of another user. */
   noteClient(connection: Connection, clientId: string): void {
     if (this.#byConnection.has(connection) || clientId.length > ID_LENGTH_MAX) return;
     const name = JSON.stringify([connection.userName, clientId]);

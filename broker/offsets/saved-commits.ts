@@ -77,7 +77,7 @@ export class SavedCommits {
   }
 }
 
-/** Like `QueueEnds.atLoss`, but too high in doubt: nearly all saved commits are right. */
+/** Like `QueueEnds.atLoss`, but errs on the high side: nearly all saved commits are right. */
 function highestCommit(queue: ConsumeQueue, logEnd: number): number {
   try {
     const hasNoNewer = queue.minOffset === queue.maxOffset || queue.lastRecord < logEnd;

@@ -26,7 +26,7 @@ export class TrustedGroups {
     this.#parts = parts;
   }
 
-  /** A group without a commit is trusted too: nobody knows from where it could go on. */
+  /** A group without a commit is trusted too: nobody knows where it should continue. */
   trusts(place: GroupQueue): boolean {
     if (this.#keys.has(keyOf(place))) return true;
     const { commits, ends, replication } = this.#parts;

@@ -10,7 +10,7 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** The milliseconds of each level, from level 1 on. It follows changes of the option. */
+/** The milliseconds of each level, from level 1 on. The result follows changes of the option. */
 export function delayLevelsOf(config: {
   readonly messageDelayLevel: string;
 }): () => readonly number[] {
@@ -26,8 +26,8 @@ export function delayLevelsOf(config: {
 }
 
 /**
- * When a message is due. The time in its queue entry has no checksum. It counts only if another delay
- * of the level explains it, and a changed byte does not.
+ * When a message is due. The time in its queue entry has no checksum. So that time counts only if a
+ * former delay of the level could explain it, and a damaged byte could not.
  */
 export function dueTimeOf(entryMs: number, storeMs: number, delayMs: number): number {
   const recordMs = storeMs + delayMs;

@@ -175,7 +175,7 @@ export const cleaning = {
   }),
 };
 
-/** The folders of the commit log. None is in both lists. */
+/** The folders of the commit log. No folder is in both lists. */
 export function logFoldersOf(config: {
   readonly storePathCommitLog: string;
   readonly readOnlyCommitLogStorePaths: string;

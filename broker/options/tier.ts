@@ -1,4 +1,4 @@
-/** Options of tiered storage. Those of RocketMQ begin with `tiered`, and name another format. */
+/** Options of tiered storage. RocketMQ's options begin with `tiered`, and are for another format. */
 import { integer, text } from '../../config/mod.ts';
 import { bucketOptions } from './backups.ts';
 

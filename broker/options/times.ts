@@ -5,12 +5,12 @@ const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d
 /** The library also takes a single date, and `?` for the time at which it was called. */
 const FIELDS = /^(?:@[a-z]+|[\w*,/#-]+(?: +[\w*,/#-]+){4,5})$/;
 
-/** Undefined unless it is a time of RFC 3339, which has a zone. The seconds may be left out. */
+/** Undefined unless `text` is an RFC 3339 time, which has a zone. The seconds may be left out. */
 export function parseTime(text: string): number | undefined {
   const [, day] = TIME.exec(text) ?? [];
   const timeMs = Date.parse(text.toUpperCase());
   if (day === undefined || Number.isNaN(timeMs)) return undefined;
-  // `Date` takes 30 February for a day in March.
+  // `Date` accepts 30 February as a day in March.
   return new Date(day).toISOString().startsWith(day) ? timeMs : undefined;
 }
 
@@ -18,7 +18,7 @@ export function showTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-/** Whether it is a cron expression that matches some time. */
+/** Whether `text` is a cron expression that matches some time. */
 export function isSchedule(text: string): boolean {
   try {
     return FIELDS.test(text) && Number.isFinite(nextScheduled(text, 0));

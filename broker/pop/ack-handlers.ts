@@ -113,7 +113,7 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
   return { queue, startOffset, popMs, reviveQueueId };
 }
 
-/** Too low if that makes no difference for `offset`, or if the disk must be read first. */
+/** The queue's start, or 0 if that makes no difference for `offset` or needs a read from disk. */
 function findStart(parts: PopParts, queue: ConsumeQueue, offset: number): number {
   const isInLog = queue.isInMemory(queue.maxOffset) && offset >= queue.minOffset;
   return isInLog && offset < queue.maxOffset ? 0 : loadStart(parts, queue);
@@ -160,7 +160,7 @@ function acknowledge(
     const [first] = unackedOf(lock);
     if (first === undefined) state.move(queue, Math.max(...offsetsOf(lock)) + 1);
     else state.move(queue, first, lock);
-    // The lock ends earlier only if it is finished, or if its messages have different times.
+    // The lock ends early only if all its messages are acknowledged, or if they have different times.
     if (first === undefined || lock.ot !== undefined) polls.wakeGroup(queue.topic, queue.group);
   }
 }

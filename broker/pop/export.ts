@@ -46,7 +46,7 @@ export class Export {
   readonly #journal: Journal;
   readonly #reviveTopic: string;
   #round: Round | undefined;
-  /** For the next round. A queue that moves again is read again. */
+  /** The positions for the next round. A queue that moves again is read again. */
   #positions = new Map<GroupQueue, Position>();
   #arrived: Arrived | undefined;
 
@@ -69,8 +69,8 @@ export class Export {
   }
 
   /**
-   * Commits the last round if it is safe, stores the missing notes, and begins the next round. It may
-   * be given up in any pause.
+   * Commits the last round if it is safe, stores the missing notes, and begins the next round. The
+   * caller may abandon the work at any pause.
    */
   *run(): Slices {
     const { store } = this.#parts;
@@ -98,7 +98,7 @@ export class Export {
     if (mayBegin) this.#beginRound();
   }
 
-  /** Checkpoints come first: a change of the invisible time is a new one and an acknowledgement. */
+  /** Checkpoints come first: a change of the invisible time is a new checkpoint and an acknowledgement. */
   #storeNotes(leftMax: number): boolean {
     const { acked, added } = this.#state.unexported;
     for (const checkpoints of [added, acked]) {
@@ -160,7 +160,7 @@ export class Export {
 
   *#commit({ journalEnd, positions, positionsEnd, revived }: Round): Slices {
     const { offsets } = this.#parts;
-    // A slave may copy the offsets in a pause, so it must learn first which records they need.
+    // A slave may copy the offsets in a pause, so it must learn first which records the offsets need.
     if (positionsEnd < journalEnd) this.#commitJournal(positionsEnd);
     yield* visitInSlices(positions.values(), (position) => this.#commitPosition(position));
     for (const [queueId, offset] of revived) {

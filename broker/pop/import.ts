@@ -84,7 +84,7 @@ export function* importNotes(
 }
 
 export function* importPositions(parts: PopParts, state: PopState): Slices {
-  // If the export was complete, a lower offset was reset. Otherwise it may only be older.
+  // If the export was complete, a lower offset means a reset. Otherwise the offset may only be older.
   const isExported = isJournalExported(parts);
   yield* visitInSlices(state.queues(), (queue) => {
     const committed = parts.offsets.find(queue.topic, queue.group, queue.queueId);
@@ -113,7 +113,7 @@ export function* importLocks({ offsets, orders, topics }: PopParts, state: PopSt
   );
 }
 
-/** Searches in the order that notes pass through, so that none is missed. Undefined ends a step. */
+/** Searches in the order in which notes travel, so none is missed. Yields undefined to end a step. */
 function* pendingNotes(
   parts: PopParts,
   reader: MessageReader,
@@ -146,7 +146,7 @@ interface FoundNote extends ReviveNote {
   readonly reviveQueueId: number;
 }
 
-/** Undefined unless it is a note about a queue that exists. */
+/** Undefined unless the message is a note about a queue that exists. */
 function readNote(
   { metrics, topics }: PopParts,
   message: RecordView,
@@ -204,7 +204,7 @@ function offsetsOf({ isCheckpoint, ao = -1, aol, d, n = 0, so }: FoundNote): rea
   return Array.from({ length }, (_, index) => so + (d?.[index] ?? index));
 }
 
-/** RocketMQ writes no note when it revives a checkpoint. It only moves its offset past it. */
+/** RocketMQ writes no note when it revives a checkpoint. It only moves its offset past the checkpoint. */
 function* finishRevived(
   state: PopState,
   pending: ReadonlySet<Checkpoint>,

@@ -12,7 +12,7 @@ export type Item = Checkpoint | GroupQueue;
 
 type Row = readonly [number, number, number, number, number, number, ...number[]];
 
-/** As JSON. Written without the codec, which is too slow for every pop. */
+/** Formats the items as JSON, without the codec, which is too slow for every pop. */
 export function formatEntries(items: readonly Item[]): string {
   const entries = new Map<GroupQueue, { position: string; rows: string[]; suspended: number[] }>();
   for (const item of items) {

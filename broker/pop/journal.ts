@@ -114,7 +114,7 @@ export class Journal {
     return record.from > this.#from ? this.#forgetBefore(record.from) : 2 * items;
   }
 
-  /** A rewrite is complete. What it has not named is no longer in the state of the master. */
+  /** A rewrite is complete. What the rewrite has not named is no longer in the master's state. */
   *#forgetBefore(from: number): Slices {
     const state = this.#state;
     yield* visitInSlices(state.checkpoints(), (checkpoint) => {
@@ -129,7 +129,7 @@ export class Journal {
     this.#noteRewrite(state.openCount + state.byReader.size);
   }
 
-  /** Appends a large import, a record in each step. Only the last says that it is complete. */
+  /** Appends a large import, a record in each step. Only the last record marks the import as complete. */
   *writeImported(): Slices {
     const { added, changed, moved } = this.#state.unsaved;
     if (added.size + changed.size + moved.size < ITEMS_PER_RECORD) return;
@@ -158,8 +158,8 @@ export class Journal {
 
   /**
    * Begins to write the whole state again if the journal has become long or old. What changes in a
-   * pause is written after `from`, and what is popped then is kept by `keepMessage`. So the rewrite misses
-   * nothing. It has no effect if it is given up before all queues are listed.
+   * pause is written after `from`, and what is popped then is kept by `keepMessage`. So the rewrite
+   * misses nothing. The rewrite has no effect if it is abandoned before all queues are listed.
    */
   *shorten(): Slices {
     const { clock, schedule, store } = this.#parts;
@@ -177,7 +177,7 @@ export class Journal {
     schedule();
   }
 
-  /** Each queue, then its checkpoints. A queue that is no longer needed is removed, and is undefined. */
+  /** Yields each queue, then its checkpoints. For a queue that it removes as unneeded, yields undefined. */
   *#visitAll(nowMs: number): Generator<Item | undefined> {
     for (const queue of this.#state.queues()) {
       const isPruned = this.#state.prune(queue, nowMs);
@@ -197,7 +197,7 @@ export class Journal {
     this.#changesLeft = REWRITE_CHANGES + 3 * items;
   }
 
-  /** Appends a record even if nothing has changed. False if the store refuses: it stays unsaved. */
+  /** Appends a record even if nothing has changed. False if the store refuses: changes stay unsaved. */
   write(): boolean {
     return !this.#isClosed && this.#parts.store.hasReserve && this.#appendAll();
   }

@@ -44,7 +44,7 @@ export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boole
   return { ...lock, cm: (lock.cm | bitsOf(offsetsOf(lock), isAcked)) >>> 0 };
 }
 
-/** A suspended message holds back those behind it, so their next delivery is no retry either. */
+/** A suspended message holds back later messages, so their next delivery is no retry either. */
 export function lockAfterChange(
   lock: OrderInfo,
   offset: number,
@@ -70,7 +70,7 @@ export function lockedUntilMs(lock: OrderInfo): number {
 
 export function offsetsOf({ o }: OrderInfo): number[] {
   const [first = 0] = o;
-  // Only a damaged file has more.
+  // Only a damaged file has more offsets.
   return o
     .slice(0, POP_MESSAGES_MAX)
     .map((distance, index) => (index === 0 ? first : first + distance));

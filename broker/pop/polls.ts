@@ -17,9 +17,9 @@ export interface Poll {
   readonly topic: string;
   readonly group: string;
   readonly queueId: number;
-  /** If one poll of a line finds nothing, so do the others of its kind. */
+  /** If one poll of a line finds nothing, the other polls of the same kind find nothing either. */
   readonly kind: string;
-  /** The same holds only within a version, which changes with the canary of the group. */
+  /** That holds only among polls of one version, which can change with the group's canary. */
   isCanary(): boolean;
   readonly connection: ServerConnection;
   readonly filter: FilterKind;
@@ -42,7 +42,7 @@ interface Line {
   readonly topics: readonly string[];
   /** The oldest first. */
   readonly polls: Set<HeldPoll>;
-  /** The kind of filter of its newest poll. */
+  /** The kind of filter of the line's newest poll. */
   filter: FilterKind;
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }
@@ -99,7 +99,7 @@ export class Polls {
     for (const line of this.#byTopic.get(topic) ?? []) if (line.group === group) this.#wake(line);
   }
 
-  /** Wakes some lines at once, and the others in the next turns. */
+  /** Wakes some lines at once, and the other lines in the next turns. */
   wakeAll(): void {
     this.#mustWakeAll = true;
     this.#waking.start(this.#wakeInSlices());
@@ -110,7 +110,7 @@ export class Polls {
     for (const line of this.#lines.values()) this.#wake(line);
   }
 
-  /** A call of `wakeAll` in a pause causes another pass, for the lines that this one has passed. */
+  /** A call of `wakeAll` in a pause causes another pass, for the lines that were already visited. */
   *#wakeInSlices(): Slices {
     while (this.#mustWakeAll) {
       this.#mustWakeAll = false;

@@ -28,7 +28,7 @@ export type PopAnswer = Response<typeof brokerRequests, 'POP_MESSAGE'>;
 
 export interface PopOptions extends ReadOptions {
   readonly invisibleMs: number;
-  /** Whose quota counts; may be empty. */
+  /** The user whose quota counts; may be empty. */
   readonly userName: string;
   readonly remote: Address;
 }

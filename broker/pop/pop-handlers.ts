@@ -26,7 +26,7 @@ type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 
 
 /** A request that may wait for messages. */
 interface Search<T> {
-  /** That of its last selection. */
+  /** The `loading` of the search's last selection. */
   loading: Loading | undefined;
   readonly client?: ReadOptions['client'];
   /** The answer, or the milliseconds until the next search. */
@@ -54,7 +54,7 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
   return {
     POP_MESSAGE: (request) => {
       if (isOneway(request.command)) return NO_ANSWER;
-      // It is served later, perhaps after requests of other users.
+      // The request is served later, perhaps after requests of other users.
       const { userName } = request.connection;
       return pop.serve(request.connection, () =>
         poll(pop, request, popSearch(pop, request, userName)),

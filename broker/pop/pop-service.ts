@@ -1,5 +1,5 @@
 /**
- * POP as the rest of the broker sees it. A master takes the state up when it finds traces of POP in its
+ * POP as the rest of the broker sees it. A master loads the state when it finds traces of POP in its
  * store, or at the first request; a broker without POP consumers has no timers.
  */
 
@@ -37,7 +37,7 @@ export class PopService implements LogTable {
   readonly #reviveTopic: string;
   readonly #answers: Answers;
   readonly #reader: TableReader;
-  /** The session that the reader fills, until a master takes it and changes it itself. */
+  /** The session that the reader fills, until this broker, as master, takes it over. */
   #next: Session;
   #isTaken = false;
   #session: Session | undefined;
@@ -72,20 +72,20 @@ export class PopService implements LogTable {
     store.observe({ onArrival: (queue) => this.#onArrival(queue) });
   }
 
-  /** Undefined unless this is a master that has loaded it. */
+  /** Undefined unless this broker is a master that has loaded the state. */
   get state(): PopState | undefined {
     return this.#session?.state;
   }
 
-  /** Whether `state` tells the truth; if it is undefined then, no group pops. */
+  /** Whether `state` is reliable. If so, an undefined `state` means that no group pops. */
   get isStateKnown(): boolean {
     return this.#isMaster && this.#loading === undefined;
   }
 
   /**
    * Number of messages that POP groups have not acknowledged; undefined if it is not known here. It
-   * includes those that are not popped yet, so after a 0 only new messages can be in flight.
-   * Deleted groups do not count.
+   * includes messages that are not popped yet, so after a 0 only new messages can be in flight. Deleted
+   * groups do not count.
    */
   get unacked(): number | undefined {
     const { timers } = this.parts;
@@ -281,8 +281,8 @@ export class PopService implements LogTable {
 
   *#takeState(): Steps {
     const { offsets, store } = this.parts;
-    // Offsets that are committed during the load must count as changed. One that is committed before
-    // its slice is copied counts as committed before the load; resets wait for the state anyway.
+    // Offsets that are committed during the load must count as changed. An offset that is committed
+    // before its slice is copied counts as committed before the load; resets wait for the state anyway.
     const committed = new Map<string, ReadonlyMap<number, number>>();
     yield* visitInSlices(
       offsets.toBody().offsetTable,
@@ -317,7 +317,7 @@ export class PopService implements LogTable {
     }
     this.#session = undefined;
     this.#endWait();
-    // Without a session they are refused.
+    // Without a session, the polls are refused.
     this.polls.wakeAll();
   }
 

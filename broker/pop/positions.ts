@@ -14,8 +14,8 @@ export interface Reader {
 }
 
 /**
- * The group's readable queues, each with a position. A new group gets all its positions at once, so a
- * queue without one was added later, and the group needs all of its messages.
+ * The group's readable queues, each with a position. A new group gets all its positions at once. So a
+ * queue without a position was added later, and the group needs all of its messages.
  */
 export function positionsIn(
   parts: PopParts,
@@ -51,7 +51,7 @@ export function readStarts(parts: PopParts, { startsAtEnd, topic }: Reader): voi
   parts.store.readEach(queueIds, (id) => firstOffset(parts, topic.stored.queue(id), startsAtEnd));
 }
 
-/** RocketMQ's rule for skipping: all of a young queue, otherwise from its last message on. */
+/** RocketMQ's rule for `skips`: read all of a young queue, otherwise start at the last message. */
 function firstOffset(parts: PopParts, queue: ConsumeQueue, skips: boolean): number {
   const { config, role, store } = parts;
   if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.servedFrom;

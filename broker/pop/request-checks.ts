@@ -125,7 +125,7 @@ export function requireFilter(
   );
 }
 
-/** A pop reads the physical queues of a static topic, and a moved queue has several of them. */
+/** A pop reads the physical queues of a static topic, and a moved queue has several physical queues. */
 function whyUnsupported(
   topic: Topic,
   { consumerGroup: group, order, queueId }: Addressed,

@@ -1,12 +1,13 @@
 /**
- * Who owns a retry topic with a name in RocketMQ's first format. `%RETRY%a_b_c` could be that of group
- * `a` for topic `b_c`, of `a_b` for `c`, or of the pulling group `a_b_c`.
+ * Who owns a retry topic with a name in RocketMQ's first format. `%RETRY%a_b_c` could belong to group
+ * `a` for topic `b_c`, to `a_b` for `c`, or to the pulling group `a_b_c`.
  *
- * It belongs to the one of them that has offsets in it. Offsets are stored and replicated anyway, also
- * by RocketMQ. Any other POP group gets a name in the second format, which cannot collide. A topic
- * has several owners only if they shared it before, or if a user has the rights of both.
+ * The owner is the group that has offsets in the topic. Offsets are stored and replicated anyway, also
+ * by RocketMQ. Any other POP group gets a name in the second format, which cannot collide. A topic has
+ * several owners only if they shared it before, or if a user has the rights of both.
  *
- * With access rules, no POP group takes such a name. It only finishes the retries that it has there.
+ * With access rules, no POP group takes such a name. A group only finishes the retries that it has
+ * there.
  */
 import {
   isRetryTopic,
@@ -55,7 +56,7 @@ export class RetryOwners {
     return groups.peek(pulling) !== undefined || offsets.isReading(retries, pulling);
   }
 
-  /** The topic for new retries. A group leaves its topic as soon as another one needs that name. */
+  /** The topic for new retries. A group leaves its topic as soon as another group needs that name. */
   targetOf(topic: string, group: string): string {
     const { config } = this.#parts;
     if (config.enableRetryTopicV2 || config.authorizationEnabled || isRetryTopic(topic)) {

@@ -1,9 +1,9 @@
 /**
  * Copies messages whose invisible time has passed to their group's retry topic. The copy is in the log
- * before the journal says that the message is done, so a crash can repeat it but not lose it.
+ * before the journal says that the message is done, so a crash can repeat the message but not lose it.
  *
- * It waits for the load of a cold message, so retries keep their order. A tier that fails or is slow
- * only delays its own messages, and is asked for one of them at a time.
+ * Copying waits for the load of a cold message, so retries keep their order. A tier that fails or is
+ * slow only delays its own messages, and is asked for one of them at a time.
  */
 import {
   isDerivedTopic,
@@ -72,7 +72,7 @@ export class Revive {
       }
       const outcome = store.isWritable ? this.#reviveFirst(checkpoint) : 'wait';
       if (outcome === 'wait') return false;
-      // In a fixed order, one damaged object would always come before the messages of the others.
+      // In a fixed order, one damaged object would always block the messages of other objects.
       if (outcome === 'tiered') this.#state.postponeFirst(nowMs + TIER_MS + random.below(TIER_MS));
     }
     return true;
@@ -85,7 +85,7 @@ export class Revive {
     return outcome;
   }
 
-  /** The next master would meet a bug too, so it only postpones the message. */
+  /** The next master would hit the same bug, so a bug only postpones the message. */
   #attempt(checkpoint: Checkpoint, offset: number): Outcome {
     try {
       return this.#revive(checkpoint, offset);
@@ -116,7 +116,7 @@ export class Revive {
     );
   }
 
-  /** Undefined if the message is gone. `replaced`: by a newer message of its key. */
+  /** Undefined if the message is gone; `replaced` if a newer message of its key has replaced it. */
   #find(
     queue: ConsumeQueue,
     offset: number,
@@ -227,7 +227,7 @@ export class Revive {
     return topic;
   }
 
-  /** The offset makes the group the owner before any other can take the name. */
+  /** The offset makes the group the owner before any other group can take the name. */
   #createTopic(name: string, checkpoint: Checkpoint): Topic {
     const { offsets, topics } = this.#parts;
     const { group } = checkpoint.queue;

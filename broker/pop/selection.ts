@@ -40,7 +40,7 @@ export interface ReadOptions extends Reader {
   readonly client?: { readonly id: string | undefined };
 }
 
-/** A request that has met a load passes this to its next selection. */
+/** A request that had to wait for a load passes this to its next selection. */
 export interface Loading {
   /** The next selection tries the queues in the same order. */
   readonly seed: number;
@@ -69,13 +69,13 @@ const read = new QueueRead();
 
 /** No further queue is read once an answer has this size. */
 const BYTES_MAX = 1_048_576;
-/** The first message of an answer may have any size; with others it must fit into this. */
+/** The first message of an answer may have any size; several messages must fit into this size. */
 const JOINED_BYTES_MAX = 4_194_304;
 /** Reads without a matching message, after which other requests get their turn. */
 const MISSES_MAX = 16;
 /**
  * Beyond `popCkMaxBufferSize`, a group may still have this many pops in flight in a queue, so that a
- * slow group does not block others. When these have used up the reserve, it may have one.
+ * slow group does not block others. Once such pops have used up the reserve, a group may have only one.
  */
 const CHECKPOINTS_ASSURED = 16;
 const CHECKPOINTS_RESERVE = 25_000;
@@ -94,7 +94,7 @@ export class Selection {
   bytes = 0;
   /** Milliseconds until messages may become available without a new arrival. */
   againMs: number = Number.POSITIVE_INFINITY;
-  /** Set if a queue may have messages for it that are being loaded. */
+  /** Set if a queue is loading messages that may belong in this selection. */
   loading: Loading | undefined;
   /** Set if the group has a canary. */
   readonly assignment: Assignment | undefined;
@@ -106,12 +106,12 @@ export class Selection {
   readonly #state: PopState;
   readonly #options: ReadOptions;
   readonly #isByPriority: boolean;
-  /** A read has left messages behind, which outrank those of the remaining queues. */
+  /** A read has left messages behind, which outrank the messages of the remaining queues. */
   #isCut = false;
   #isIncomplete = false;
   #messages = 0;
   #misses = 0;
-  /** Those of the queue that is being read. */
+  /** The versions in the queue that is being read. */
   #versions: PoppedVersions | undefined;
 
   constructor(
@@ -127,7 +127,7 @@ export class Selection {
     this.#before = before;
     const { client, group, topic } = options;
     this.assignment = client && parts.canaries.assign(group, topic.name, client.id);
-    // A waiting canary shows so that it runs, and a stable consumer learns of its death.
+    // This way a waiting canary shows that it runs, and a stable consumer learns of the canary's death.
     if (this.assignment !== undefined) this.#retryAfter(ASSIGN_AGAIN_MS);
     this.#seed = before?.seed ?? parts.random.below(SEEDS);
     this.#isByPriority = this.#drawsPriority();
@@ -135,7 +135,7 @@ export class Selection {
     if (this.#isIncomplete) this.batches.length = 0;
   }
 
-  /** The other pops of a group with a `priority.factor` below 100 keep low priorities from starving. */
+  /** With a `priority.factor` below 100, some pops ignore priorities, so low priorities do not starve. */
   #drawsPriority(): boolean {
     const { group, isOrdered, topic } = this.#options;
     if (isOrdered || topic.config.attributes.get('message.type') !== 'PRIORITY') return false;
@@ -191,7 +191,7 @@ export class Selection {
     return all;
   }
 
-  /** Retries have passed the consumer's filter before. Only those of a pulling group are skipped. */
+  /** Retries have passed the consumer's filter before. Only the retries of a pulling group are skipped. */
   #filterOfRetries({ name }: Topic): Filter {
     const { retryOwners, store } = this.#parts;
     if (!retryOwners.isPulled(name)) return NO_FILTER;
@@ -202,7 +202,7 @@ export class Selection {
     return { matches: undefined, accepts };
   }
 
-  /** Unless priorities apply, it starts at a random queue, so that no queue starves. */
+  /** Unless priorities apply, the list starts at a random queue, so that no queue starves. */
   #queuesOf(topic: Topic): GroupQueue[] {
     const { attemptId, group, isOrdered, isPeek, queueId, startsAtEnd } = this.#options;
     const all = isPeek
@@ -369,7 +369,7 @@ export class Selection {
     return undefined;
   }
 
-  /** Has the following messages read from disk in the background, for the next pop. */
+  /** Reads the following messages from disk in the background, for the next pop. */
   #readAhead(): void {
     const { store } = this.#parts;
     const next = Object.assign(new QueueQuery(), query, {

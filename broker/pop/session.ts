@@ -74,7 +74,7 @@ export class Session implements ServedSession {
     this.#exporting = new SlicedJob(parts.clock);
   }
 
-  /** Adds to the whole journal what only other tables know. `committed`: offsets by `topic@group`. */
+  /** Completes the journal's state with what other tables know. `committed`: offsets by `topic@group`. */
   *complete(
     committed: ReadonlyMap<string, ReadonlyMap<number, number>>,
     mayBeForeign: boolean,

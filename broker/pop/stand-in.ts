@@ -1,7 +1,7 @@
 /**
- * POP on a configured slave whose master is down. It can write no journal and no retry topic. So it
- * begins at the committed offsets, keeps its pops in memory, and commits the offset of the oldest
- * message that is not acknowledged. The master goes on from there, and repeats the later ones.
+ * POP on a configured slave whose master is down. The slave can write no journal and no retry topic. So
+ * it begins at the committed offsets, keeps its pops in memory, and commits the offset of the oldest
+ * message that is not acknowledged. The master goes on from there, and repeats the later messages.
  */
 import type { Timer } from '../../runtime/mod.ts';
 import type { PopParts } from './parts.ts';

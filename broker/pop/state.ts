@@ -11,7 +11,7 @@ import { DueMessages } from '../timers/due-messages.ts';
 import { allBits, offsetsIn } from './message-bits.ts';
 import { lockedUntilMs, unackedOf } from './order-lock.ts';
 
-/** For work in slices on readers. A reader is one group in all queues of a topic. */
+/** The readers that one slice of work visits. A reader is one group in all queues of a topic. */
 export const READERS_PER_SLICE = 64;
 
 /** The messages that one pop took from one queue. */
@@ -30,11 +30,11 @@ export interface Checkpoint extends Popped {
   readonly queue: GroupQueue;
   /** The bits of the messages that were acknowledged, or copied to the retry topic. */
   acked: number;
-  /** `acked` according to its revive notes; undefined if it has none. */
+  /** `acked` according to the checkpoint's revive notes; undefined if it has no notes. */
   noted: number | undefined;
-  /** The journal offset of the last record that named it, if it was read from there. */
+  /** The offset of the last journal record that named the checkpoint, if it was read from there. */
   readAt: number;
-  /** When its messages are copied to the retry topic. Only this process knows a later time. */
+  /** When the messages are copied to the retry topic. Only this process knows of a postponement. */
   dueMs: number;
 }
 
@@ -53,7 +53,7 @@ export class GroupQueue {
   readonly checkpoints: Map<string, Checkpoint> = new Map();
   /** Number of unacknowledged messages in `checkpoints`. */
   inflight = 0;
-  /** Like that of a checkpoint, for `next` and `lock`. */
+  /** Like `readAt` of a checkpoint, but for `next` and `lock`. */
   readAt = 0;
   /** While its next messages are loaded: when that began, by the monotonic clock. */
   loadingSinceMs: number | undefined = undefined;
@@ -78,9 +78,9 @@ export class GroupQueue {
   }
 }
 
-/** Finished checkpoints stay in the heap until they are this many more than the open ones. */
+/** Finished checkpoints stay in the heap until they outnumber the open ones by this many. */
 const STALE_MAX = 1024;
-/** An expired lock keeps its messages from retention, and their counts, for this long. */
+/** For this long, an expired lock keeps its delivery counts and protects its messages from retention. */
 const ABANDONED_MS = 86_400_000;
 
 export class PopState {

@@ -1,7 +1,7 @@
 /**
- * One pull until its answer: at once if there is one, otherwise when messages arrive or its time is
- * up. It is answered exactly once, by the rules valid at that moment: each time it wakes, its
- * permission is checked again. It wakes at most once a turn, however many messages arrive.
+ * One pull until its answer, which comes at once if possible, otherwise when messages arrive or the
+ * time is up. The pull is answered exactly once, by the rules valid at that moment: each time it wakes,
+ * its permission is checked again. It wakes at most once a turn, however many messages arrive.
  */
 
 import { Failure, responseCodes } from '../../protocol/mod.ts';
@@ -36,7 +36,7 @@ const UNSENT_BYTES_MAX = 4_194_304;
 /** The memory of a waiting pull without its terms. */
 const HELD_BYTES = 384;
 
-/** A pull for messages that this slave lacks waits so long. Its client may have no master to ask. */
+/** A pull for messages that this slave lacks waits this long. Its client may have no master to ask. */
 const LACKING_MS = 100;
 
 const MASTER_ID = 0;
@@ -44,7 +44,7 @@ const CROWDED = 'Cannot send this large message now: unsent answers fill the mem
 
 /** While a pull waits for the turn of its tenant, its data may leave the memory again. */
 const LOADS_MAX = 3;
-/** A tenant pays for the time of the disk, as if it had this speed. */
+/** A tenant is charged for disk time as if the disk had this speed. */
 const COLD_BYTES_PER_MS = 150_000;
 
 export class ActivePull extends HeldPull {
@@ -56,14 +56,14 @@ export class ActivePull extends HeldPull {
   #permit: PullPermit;
   /** Filter by tag hash; undefined if all messages match. */
   #matches: ((tagsHash: number) => boolean) | undefined;
-  /** Filter by properties; undefined if the subscription is one to tags. */
+  /** Filter by properties; undefined if the subscription filters by tags. */
   #accepts: RecordFilter | undefined;
   /** All messages before this offset were examined and do not match. */
   #offset: number;
   #status: PullStatus = 'NO_MESSAGE_IN_QUEUE';
-  /** How often its data may still be read from disk in the background. */
+  /** How often the pull's data may still be read from disk in the background. */
   #loadsLeft = LOADS_MAX;
-  /** Whether its group has read so much old data that it had to wait for the next period. */
+  /** Whether the pull's group has read so much old data that the pull had to wait for the next period. */
   #hasWaited = false;
   /** A filter examines only the messages that were loaded for it. */
   #entriesMax = ENTRIES_MAX;
@@ -204,7 +204,7 @@ export class ActivePull extends HeldPull {
     return this.#parts.store.coldReader.loadsEntries(query, () => this.#resume(false));
   }
 
-  /** The same for the messages that a filter by properties examines. */
+  /** Like `#waitsForEntries`, for the messages that a filter by properties examines. */
   #waitsForExamined(): boolean {
     if (this.#accepts === undefined) return false;
     this.#fillQuery();

@@ -1,18 +1,18 @@
 /**
- * Limits how much old data consumers read, so that those far behind leave the disk to the others:
- * RocketMQ's flow control of cold data. Groups may read so many bytes every few seconds. A pull
- * beyond that waits for the next period, and then gets one message if its group is over the limit
+ * Limits how much old data consumers read, so that consumers that are far behind leave the disk to
+ * others: RocketMQ's flow control of cold data. Groups may read a number of bytes every few seconds. A
+ * pull beyond that waits for the next period, and then gets one message if its group is over the limit
  * again.
  *
- * Bounds: as many limits and readers as there are groups; `HELD_MAX` pulls wait, others are answered
- * at once.
+ * Bounds: as many limits and readers as there are groups; `HELD_MAX` pulls wait, further pulls are
+ * answered at once.
  */
 import { isSystemGroup } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
 const PERIOD_MS = 5000;
-/** A group that has read nothing old for so long is no longer shown. */
+/** A group that has read no old data for this long is no longer shown. */
 const SHOWN_MS = 60_000;
 const HELD_MAX = 10_000;
 
@@ -43,7 +43,7 @@ export class ColdReads {
     this.#config = config;
   }
 
-  /** What groups have read in this period, and all of them together. */
+  /** What each group has read in this period, and what all groups have read together. */
   get readers(): ReadonlyMap<string, Readonly<Reader>> {
     return this.#readers;
   }

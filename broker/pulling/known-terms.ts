@@ -13,8 +13,8 @@ import {
 import type { PullTerms } from './pull-terms.ts';
 
 /**
- * The fields that contain the terms. One bit of `sysFlag` is also part of them. With `bname` among
- * them, the slow path checks each new value. Pulls with `liteTopic` never become known.
+ * The fields that contain the terms. One bit of `sysFlag` is also part of the terms. `bname` is listed
+ * so that the slow path checks each new value of it. Pulls with `liteTopic` never become known.
  */
 const STATING = [
   'topic',
@@ -43,7 +43,7 @@ const CLIENT_ID_PLACE = FIELDS.indexOf(CLIENT_ID);
  * New clients bring new terms. When there are more than this, all are forgotten and parsed again.
  */
 const KNOWN_MAX = 16_384;
-/** The same for the bytes of their texts. A compiled filter needs about eight times as much. */
+/** The same limit for the bytes of the terms' texts. A compiled filter needs about eight times as much. */
 const BYTES_MAX = 4 * 1024 * 1024;
 
 interface Known {

@@ -96,8 +96,8 @@ function pullHere(
 }
 
 /**
- * Only the newest part gets new messages. In others, a pull that finds nothing waits briefly: the queue
- * may be moving, or the messages may come from a repair or from tiered storage.
+ * Only the newest part gets new messages. In other parts, a pull that finds nothing waits briefly: the
+ * queue may be moving, or the messages may come from a repair or from tiered storage.
  */
 function deadlineIn(
   parts: PullHandlerParts,

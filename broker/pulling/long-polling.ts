@@ -10,7 +10,7 @@ import { type FilterKind, FilterTurns } from '../filters/filter-turns.ts';
 
 /** Deadlines are rounded up to this, so that many pulls share a timer and a turn. */
 const DEADLINE_STEP_MS = 100;
-/** So many pulls may wait for the end of one turn. */
+/** This many pulls may wait for the end of one turn. */
 export const TURN_PULLS_MAX = 256;
 
 /** The consume queue that a pull waits for. The store owns it, but does not use `waiters`. */
@@ -21,7 +21,7 @@ export interface PolledQueue {
 export abstract class HeldPull extends HeldRequest {
   readonly queue: PolledQueue;
   readonly deadlineMs: number;
-  /** Its index among the waiters of its queue. */
+  /** The pull's index among the waiters of its queue. */
   place = -1;
 
   constructor(queue: PolledQueue, deadlineMs: number) {
@@ -33,7 +33,7 @@ export abstract class HeldPull extends HeldRequest {
   abstract get filter(): FilterKind;
   /** The queue has new messages. Answers if one of them matches, otherwise returns false. */
   abstract attempt(): boolean;
-  /** It is no longer among the waiters of its queue. */
+  /** The pull is no longer among the waiters of its queue. */
   abstract onReleased(): void;
 }
 
@@ -99,13 +99,13 @@ export class LongPolling {
     this.held.giveUpAll();
   }
 
-  /** The answer to one pull may close the connection, and so release the next one. */
+  /** The answer to one pull may close the connection, and so release the next pull. */
   #attempt(pull: HeldPull): void {
     if (pull.isHeld && pull.attempt()) this.held.release(pull);
   }
 
   #remove(pull: HeldPull): void {
-    // The last waiter takes its place, because thousands may expire in one turn.
+    // The last waiter fills the gap, because thousands of pulls may expire in one turn.
     const waiters = waitersOf(pull.queue);
     assert(waiters?.[pull.place] === pull, 'a held pull among the waiters of its queue');
     const last = waiters.pop() as HeldPull;

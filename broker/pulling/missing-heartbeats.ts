@@ -1,4 +1,4 @@
-/** Pulls that rely on a heartbeat which has not come: their client is asked, and pulls again. */
+/** Pulls that rely on a heartbeat which has not come: the broker asks their client, which pulls again. */
 import { type brokerRequests, Failure, PULL_FLAG } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
 import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
@@ -35,7 +35,7 @@ export function withMissingHeartbeats(
   };
 }
 
-/** Such a pull may wait, and does not state its subscription. */
+/** A pull of a push consumer may wait, and does not state its subscription. */
 export function isOfPushConsumer(sysFlag: number): boolean {
   return (sysFlag & (PULL_FLAG.suspend | PULL_FLAG.subscription)) === PULL_FLAG.suspend;
 }

@@ -31,7 +31,7 @@ export interface PermitParts {
   readonly canaryPulls: Pick<CanaryPulls, 'findMode'>;
 }
 
-/** The part of them that a check reads. Light queues and their groups are in no table. */
+/** What a check reads of `PermitParts`. Light queues and their groups are in no table. */
 export interface PermitLookups extends Omit<PermitParts, 'groups' | 'topics'> {
   readonly topics: Pick<Topics, 'find'>;
   readonly groups: Pick<SubscriptionGroups, 'find' | 'mayRead' | 'peek'>;
@@ -68,7 +68,7 @@ export interface PullPermit {
   readonly group: SubscriptionGroupConfig;
   readonly topic: Topic;
   readonly subscription: Subscription;
-  /** The filter by properties; undefined if the subscription is one to tags. */
+  /** The filter by properties; undefined if the subscription filters by tags. */
   readonly expression: Evaluate | undefined;
   /** Undefined unless a canary changes how the pull is served. */
   readonly mode: ReturnType<CanaryPulls['findMode']>;
@@ -129,7 +129,7 @@ function requireGroup(
   const { config, groups, role } = parts;
   if (!takesPulls(parts, zone)) {
     if (!role.isNew) requirePrimarySite(role);
-    // After the first code a Java client pulls again in 20 ms, after the second in a second.
+    // A Java client pulls again 20 ms after `FlowControl`, and a second after `SystemBusy`.
     throw new Failure(
       role.isNew ? 'FlowControl' : 'SystemBusy',
       'this broker is a slave: read from its master',

@@ -1,4 +1,4 @@
-/** The entries of a queue as tools show them. Those of tiered messages are made from their records. */
+/** The entries of a queue as tools show them. Entries of tiered messages are made from their records. */
 import {
   type DecodedRecord,
   decodeRecords,

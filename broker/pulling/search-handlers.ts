@@ -1,6 +1,6 @@
 /**
- * Searches messages by key, by unique key or by tag. An answer has the newest ones; a request with
- * a `lastKey` gets those before that message. A client that pages takes the key of the last message
+ * Searches messages by key, by unique key or by tag. An answer has the newest messages; a request with
+ * a `lastKey` gets the messages before that one. A client that pages takes the key of the last message
  * in the answer, so the newest comes first in a search that may be paged.
  */
 import {
@@ -42,7 +42,7 @@ type Kind = Readonly<Record<'isTag' | 'isUnique', boolean>>;
 interface Hits {
   /** The newest first. */
   readonly records: Buffer[];
-  /** The time ran out: there may be older ones. */
+  /** The time ran out: there may be older messages. */
   readonly isCut: boolean;
 }
 
@@ -54,7 +54,7 @@ const ANSWER_BYTES_MAX = 8_388_608;
 const TAG_SEARCHES_MAX = 8;
 /** How many messages of other topics with the same hash a search by key reads past. */
 const OTHERS_MAX = 1024;
-/** A search ends when it has read this much of them. */
+/** A search ends when it has read this many bytes of such messages. */
 const OTHER_BYTES_MAX = 32 * ANSWER_BYTES_MAX;
 const HOUR_MS = 3_600_000;
 const NOT_FOUND = 'can not find message, maybe time range not correct';
@@ -83,7 +83,8 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const { isCut, records } = tagged?.isCut
         ? { records: inLog.records, isCut: true }
         : await addTiered(parts, { ...query, isTag, isUnique }, inLog);
-      // Clients ask all groups for an id, and an error of one would hide the answer of another.
+      // Clients ask all groups for an id, and an error from one group would hide another group's
+      // answer.
       if (isCut && records.length === 0 && !isUnique) throw takesTooLong(isTag, query.key);
       const remark = remarkOf(store, { isCut, isTag });
       return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
@@ -154,7 +155,7 @@ async function queryOf({ config, store, tiering }: SearchParts, header: Header):
   if (last?.topic === header.topic && hasId(last, messageId)) {
     return { ...query, before: logOffset };
   }
-  // Clients send the key to all brokers. The others know only its hour, and repeat rather than skip.
+  // Clients send the key to all brokers. Other brokers know only its hour, and repeat rather than skip.
   return { ...query, endMs: Math.min(query.endMs, hourMs + HOUR_MS) };
 }
 
@@ -163,7 +164,7 @@ function hasId({ properties }: DecodedRecord, messageId: string): boolean {
   return (parseProperties(properties).get(PROPERTY.UNIQUE_KEY) ?? messageId) === messageId;
 }
 
-/** If messages of other topics have taken places among the hits, it asks the index for more. */
+/** If messages of other topics have taken places among the hits, this asks the index for more. */
 function findByKey(store: SearchParts['store'], query: KeyQuery): InLog {
   const { hitsMax, topic } = query;
   const offsets = store.keys.find(query);
@@ -174,8 +175,8 @@ function findByKey(store: SearchParts['store'], query: KeyQuery): InLog {
 }
 
 /**
- * As many as fit into an answer, the newest first. The index knows only hashes, so it also finds
- * messages of topics that the client may not read.
+ * As many messages as fit into an answer, the newest first. The index knows only hashes, so it also
+ * finds messages of topics that the client may not read.
  */
 function readNewest(
   store: SearchParts['store'],

@@ -3,7 +3,8 @@
  *
  * A slave serves a queue to a group only for a lease, and then sends the reader back to the master for
  * one pull. So the master alone resets and corrects offsets, and decides whether a slave keeps up. It
- * sends a reader away at most once in a lease, so one that a slave cannot serve stays for the rest.
+ * sends a reader away at most once in a lease, so a reader that a slave cannot serve stays until the
+ * lease ends.
  */
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -16,7 +17,7 @@ const KEPT_MS = 600_000;
 const STOP_MS = 200;
 const MASTER_ID = 0;
 
-/** `near`: this is the slave in the reader's zone. `stray`: a slave that only sends it to the master. */
+/** `near`: this is the slave in the reader's zone. `stray`: a slave that sends the reader to the master. */
 export type Visit = 'ordinary' | 'near' | 'stray';
 
 interface ReplicationPort {
@@ -24,7 +25,7 @@ interface ReplicationPort {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly ownId: number;
   readonly replicas: { canBeFenced(id: number): boolean };
-  /** A slave has no members. */
+  /** On a slave, `members` is empty. */
   readonly core: { readonly caughtUp: { readonly members: readonly number[] } };
 }
 
@@ -40,7 +41,7 @@ export class ZoneReads {
     this.#replication = replication;
   }
 
-  /** A refusal would not do for a stray: a Java client asks the same slave until it gets a result. */
+  /** A stray cannot be refused: a Java client asks the same slave until it gets a result. */
   visitFrom(zone: string): Visit {
     const { config, ownId, role } = this.#replication;
     if (role.isMaster) return 'ordinary';
@@ -68,7 +69,7 @@ export class ZoneReads {
     const { core, ownId, replicas } = this.#replication;
     if (this.#zoneOf(ownId) === zone) return undefined;
     for (const id of core.caughtUp.members) {
-      // It must be connected, and know zones: they came in the same version as fencing.
+      // The slave must be connected and know zones, which came in the same version as fencing.
       if (this.#zoneOf(id) !== zone || !replicas.canBeFenced(id)) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;
@@ -105,7 +106,7 @@ export function areSlavesReadable(config: BrokerConfig): boolean {
   return config.slaveReadEnable || config.enableSlaveActingMaster;
 }
 
-/** Returns its end. */
+/** Returns the end of the lease. */
 function beginLease(leases: Map<string, number>, group: string, nowMs: number): number {
   for (const [name, endMs] of leases) {
     if (nowMs < endMs + KEPT_MS) break;

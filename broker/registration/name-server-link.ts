@@ -1,9 +1,10 @@
 /**
- * Keeps one name server informed: first of all topics, then of changed topics at once and of a part
- * of the table every period, and again of all topics after a broken connection or a failed attempt.
+ * Keeps one name server informed. It first gets all topics. After that it gets changed topics at once,
+ * and a part of the table every period. After a broken connection or a failed attempt, it gets all
+ * topics again.
  *
- * There is one attempt at a time; later changes are sent with the next one. Name servers do not
- * know each other, so each has its own link, and none waits for another.
+ * There is one attempt at a time; later changes are sent with the next one. Name servers do not know
+ * each other, so each has its own link, and none waits for another.
  */
 import {
   type Address,
@@ -19,8 +20,8 @@ import {
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 10_000;
 /**
- * For a name server that cannot be reached. Once it is back it serves routes, and they lack this
- * broker until the next attempt.
+ * The longest pause while a name server cannot be reached. Once it is back it serves routes, and these
+ * routes lack this broker until the next attempt.
  */
 const RECONNECT_MS_MAX = 1000;
 

@@ -39,7 +39,7 @@ const UNREGISTER_TIMEOUT_MS = 1000;
 const MEMBERS_TIMEOUT_MS = 1000;
 /** Maximum number of topics in a request, about a mebibyte. */
 const TOPICS_A_REQUEST = 5000;
-/** Further deleted topics stay in the routes of a name server that does not answer. */
+/** Deleted topics beyond these limits stay in the routes of a name server that does not answer. */
 const DELETED_MAX = { aRequest: 100, waiting: 10_000 };
 const READ_WRITE = PERMISSION.read | PERMISSION.write;
 
@@ -81,7 +81,7 @@ export class Registration {
   readonly #bodies: LargeBodies;
   /** The links by address of the name server. */
   readonly #links = new Map<string, NameServerLink>();
-  /** For each name server that may know this broker by its own address: that identity. */
+  /** This broker's identity at each name server that may know it by its own address. */
   readonly #knownAs = new Map<string, Identity>();
   /** The deleted topics that a name server has not been told. */
   readonly #deleted = new WeakMap<Address, Set<string>>();
@@ -211,7 +211,7 @@ export class Registration {
       },
     );
     const members = brokerMemberGroupAnswer.decode(body).brokerMemberGroup?.brokerAddrs;
-    // Frequent requests connect again at once, so the watch may not see that it has dropped us.
+    // Frequent requests reconnect at once, so the watch may miss that the name server has dropped us.
     if (isRegistered && members?.has(brokerId) !== true) link.refresh();
     return [...(members ?? [])];
   }

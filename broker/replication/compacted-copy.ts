@@ -26,7 +26,7 @@ interface Source extends Pick<PolledMaster, 'client' | 'isFollowed'> {
   readonly fetch?: FetchCompacted | undefined;
 }
 
-/** Rejects with a `NetworkError` if an empty replica must try again. Others follow in any case. */
+/** Rejects with a `NetworkError` if an empty replica must try again. Other replicas follow anyway. */
 export async function copyCompacted(master: Source, store: ReplicaStore, log: Log) {
   const transfer = store.compactedTransfer;
   const isEmpty = store.appendedEnd === 0;

@@ -14,7 +14,7 @@ import type { Replication } from './replication.ts';
 const SAVE_MS = 1000;
 
 export interface FollowedMaster {
-  /** Where it serves clients. */
+  /** Where the master serves clients. */
   readonly address: Address;
   /** Undefined for RocketMQ and older versions of Gantry. */
   readonly startMs: number | undefined;
@@ -30,7 +30,7 @@ export class ConfiguredRoles implements Elections {
     },
   };
   readonly isChosenForBackups = (): boolean => true;
-  /** Tells this process from earlier ones, whose log may have had another end. */
+  /** Tells this process from earlier processes, whose log may have had another end. */
   readonly startMs: number;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
@@ -56,7 +56,7 @@ export class ConfiguredRoles implements Elections {
         'This SYNC_MASTER waits for no slave, unlike one of RocketMQ 4. Set inSyncReplicas=2 to make it wait',
       );
     }
-    // It has promised nobody a second copy, so its log is the measure.
+    // An asynchronous master has promised no second copy, so its log counts as complete.
     if (config.brokerRole === 'ASYNC_MASTER' && state.epochs.last === undefined) {
       state.noteComplete();
     }
@@ -88,7 +88,7 @@ export class ConfiguredRoles implements Elections {
     return Math.min(this.#aliveCount, 1 + this.#replication.replicas.countInSync());
   }
 
-  /** On a slave: the master whose log it is connected to. That log begins with all of this one. */
+  /** On a slave: the master that it is connected to. That master's log begins with all of this log. */
   get followed(): FollowedMaster | undefined {
     const { answer, link, master } = this.#replication.follower;
     return master && link && { address: master, startMs: answer.startMs };
@@ -118,8 +118,8 @@ export class ConfiguredRoles implements Elections {
   }
 
   /**
-   * A connection to an earlier process of the master may seem open for a long time. And what that
-   * process lacked, this one may have.
+   * A connection to an earlier process of the master may seem open for a long time. And the new process
+   * may have the messages that the earlier process lacked.
    */
   leaveOtherThan(startMs: number): void {
     const { follower } = this.#replication;
@@ -129,7 +129,7 @@ export class ConfiguredRoles implements Elections {
     follower.reconnect();
   }
 
-  /** The name servers know so many brokers of the group, including this one. */
+  /** The name servers know `count` brokers of the group, including this broker. */
   countAlive(count: number): void {
     if (count === this.#aliveCount) return;
     this.#aliveCount = count;

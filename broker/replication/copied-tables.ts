@@ -1,10 +1,11 @@
 /**
  * Applies the lists of a master without a journal to this slave's tables. Entries are added and changed
- * at once. They are removed in a step of its own, because that needs more than the master's word.
+ * at once. They are removed in a separate step, because the master's list alone does not prove a
+ * deletion.
  *
- * An entry counts as deleted if it came from a master or from the files, and is not in the newest
- * list. A new master may not have copied the last changes, and one whose table has gone back to an
- * older version has lost some. Then nothing that this slave has so far counts as deleted.
+ * An entry counts as deleted if it came from a master or from the files, and is not in the newest list.
+ * A new master may not have copied the last changes, and a master whose table has gone back to an older
+ * version has lost some. In both cases nothing that this slave has so far counts as deleted.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type {
@@ -24,7 +25,7 @@ import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
 /** About a millisecond of work. */
 const ENTRIES_PER_SLICE = 256;
-/** Each costs two requests. The others wait for the next list. */
+/** Each proof costs two requests. Further topics wait for the next list. */
 const PROOFS_PER_LIST = 256;
 const RETRY_MS = 2000;
 const RETRY_MS_MAX = 600_000;
@@ -42,7 +43,7 @@ type ListName = 'topics' | 'groups' | 'forbidden' | 'modes' | 'offsets';
 type Entries<V> = Iterable<readonly [string, V]>;
 
 interface MissingTopic {
-  /** Its last messages may be anywhere before this log offset. */
+  /** The topic's last messages may be anywhere before this log offset. */
   logEnd: number;
   /** How often the master gave no proof, and when it is asked again. */
   doubts: number;
@@ -52,7 +53,7 @@ interface MissingTopic {
 export class CopiedTables {
   readonly #parts: CopyParts;
   readonly #tables: Tables;
-  /** The keys that came from a master, and those that it has listed in this round. */
+  /** The keys that came from a master, and the keys that the master has listed in this round. */
   readonly #copied: Record<ListName, Set<string>>;
   #listed: Partial<Record<ListName, Set<string>>> = {};
   #versions: Partial<Record<ListName, DataVersion>>;
@@ -177,8 +178,9 @@ export class CopiedTables {
 
   /**
    * The master may have lost its file of topics, or have been elected before it had copied the topic.
-   * So it must have the topic's last message in its log, but show that queue as empty. Gantry 0.1 shows
-   * every queue of an unknown topic as empty, but in these two cases it gives settings to such queues.
+   * So a deletion is proved only if the master has the topic's last message in its log, but shows that
+   * queue as empty. Gantry 0.1 shows every queue of an unknown topic as empty, but in these two cases
+   * it gives settings to such queues.
    */
   async #isDeleted({ address, client }: PolledMaster, topic: string): Promise<boolean> {
     const { store } = this.#parts;
@@ -214,7 +216,7 @@ export class CopiedTables {
     this.#listed[name] = listed;
   }
 
-  /** The master lists the two halves of a group's entry apart. The version stays the master's. */
+  /** The master lists the two halves of a group's entry separately. The master's version is kept. */
   #setOfGroup<H extends keyof GroupSettings>(name: string, half: H, value: GroupSettings[H]): void {
     const { groups } = this.#tables;
     const [entry, version] = [groups.entryOf(name), groups.version];

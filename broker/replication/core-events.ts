@@ -21,11 +21,11 @@ export interface SitePath {
 /** Another broker that could serve as the master, if it is in sync. */
 export interface Peer {
   readonly id: number;
-  /** Whether a name server knows it. */
+  /** Whether a name server knows the peer. */
   readonly isListed: boolean;
-  /** Whether its disk is full. Known only while the disk of this broker is full. */
+  /** Whether the peer's disk is full. Known only while the disk of this broker is full. */
   readonly isFull?: boolean;
-  /** Whether the settings want it as the master rather than this broker. */
+  /** Whether the settings prefer the peer to this broker as the master. */
   readonly isPreferred: boolean;
 }
 
@@ -38,9 +38,9 @@ export interface Facts {
   readonly quorum: Quorum;
   readonly peers: readonly Peer[];
   readonly isListed: boolean;
-  /** Whether this broker would hear of an election, or else at least from its master. */
+  /** Whom this broker reaches: the electors, who would report an election, or at least its master. */
   readonly contact: 'electors' | 'master' | 'none';
-  /** `ends` has only the connected ones. */
+  /** `ends` has only the connected replicas. */
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };
   /** Before this offset, senders or consumers rely on every broker that can be elected. */
   readonly promisedEnd: number;
@@ -50,11 +50,11 @@ export interface Facts {
 export type Event = Readonly<
   /** From the elections. `mayUseReserve`: lead even with a full disk. `standby`: its site may not write. */
   | { kind: 'won'; epoch: number; mayUseReserve: boolean; standby?: { isWhole: boolean } }
-  /** Without `epoch`, the present one has lost its master. */
+  /** Without `epoch`, the present epoch has lost its master. */
   | { kind: 'lost'; epoch?: number; master?: Master | undefined }
   | { kind: 'quorumChanged' }
   | { kind: 'tick'; elapsedMs: number }
-  /** All elections before `asOfMs` have been told. */
+  /** All elections before `asOfMs` have been reported. */
   | { kind: 'upToDate'; asOfMs: number }
   /** From a person, or from a stop. */
   | { kind: 'handOver'; wanted: number | undefined }
@@ -69,7 +69,7 @@ export type Event = Readonly<
 export interface ElectionResult {
   /** Why the successor is not the master. */
   readonly failure?: string;
-  /** For so long, it may still be elected. */
+  /** For this long, the successor may still be elected. */
   readonly unsureMs?: number;
 }
 
@@ -91,7 +91,7 @@ export type Effect = Readonly<
   /** Step down, let others win for a while, and cut the log back to `cutAt`. */
   | { kind: 'resign'; cutAt: number | undefined }
   | { kind: 'refuseHandOver'; reason: string }
-  /** A hand-over begins. `why` is there if nobody has asked for it. */
+  /** A hand-over begins. `why` is set if nobody has asked for the hand-over. */
   | { kind: 'holdSends'; successor: number; why: string | undefined }
   | { kind: 'wakeSoon' }
   | { kind: 'elect'; successor: number }

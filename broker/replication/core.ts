@@ -9,11 +9,11 @@
  *    settings all of the SyncStateSet. Only then is the sender answered, and only then do consumers
  *    see it. Elections choose a broker with all such records, except with `Async` or by force.
  * 2. The electors miss the master's heartbeats. If a majority was enough, the brokers first get `lost`
- *    without a master, so that their logs stand still and can be compared. One gets `won` with a higher
- *    epoch. It saves where its epoch begins, and only then becomes the master and gets the clients.
- * 3. The others get `lost`. They leave the former master, which cannot make its quorum smaller by
- *    itself. So it confirms nothing more, even if it never hears of the election. They cut what the
- *    new master lacks, and copy the rest. `log-fit.ts` refuses that if it would break a promise.
+ *    without a master, so that their logs stand still and can be compared. The winner gets `won` with a
+ *    higher epoch. It saves where its epoch begins, and only then becomes master and gets the clients.
+ * 3. The other brokers get `lost` and leave the former master. That master cannot shrink its quorum by
+ *    itself, so it confirms nothing more, even if it never hears of the election. The brokers cut what
+ *    the new master lacks, and copy the rest. `log-fit.ts` refuses a cut that would break a promise.
  * 4. At each `tick` the new master counts who has caught up. It admits sends, and confirms the log
  *    that it has inherited, when the controllers have taken enough of `caughtUp` into the set
  *    (`quorumChanged`); with Raft, when a majority has a record of its own epoch.
@@ -23,8 +23,8 @@
  * the whole log, and asks for its election.
  *
  * The newest log wins even if its store lacks its first files or its tables. That broker only feeds
- * its replicas: it stays a slave, writes nothing, and hands over to the first that is in sync. Without
- * a snapshot, only whole stores follow it. It becomes the master if none has more (`members.ts`).
+ * its replicas: it stays a slave, writes nothing, and hands over to the first replica in sync. Without
+ * a snapshot, only whole stores follow it. It becomes master if no broker has more (`members.ts`).
  *
  * The elected broker of a standby site stays a slave too, and begins no epoch. It copies the log of the
  * other site (`../site/`), passes it on to its replicas, and confirms it by the same quorum rule.
@@ -41,13 +41,13 @@ import { SyncStateSetPolicy, type WantedSet } from './sync-state-policy.ts';
 
 /** How long a successor may take to catch up. */
 const CATCH_UP_MS_MAX = 3000;
-/** Between two hand-overs that nobody has asked for. */
+/** The pause between two hand-overs that nobody has asked for. */
 const RETRY_MS = 10_000;
 /** Longer than a snapshot of large tables may take, for which replicas wait before they connect. */
 const ALONE_MS_MAX = 15_000;
 /** Longer than a broker may take to register with a name server that has returned. */
 const UNLISTED_MS_MAX = 15_000;
-/** After an election that accepts a loss, a broker waits so long for a replica to feed. */
+/** After an election that accepts a loss, a broker waits this long for a replica to feed. */
 const UNFED_MS_MAX = 3000;
 const UNFIT = 'it lacks metadata, its disk is full, or too few brokers could copy its log lately';
 
@@ -62,16 +62,16 @@ type SavedEpoch = Omit<Extract<Event, { kind: 'epochSaved' }>, 'kind'>;
 interface Office {
   readonly start: number;
   readonly isStandby: boolean;
-  /** While it only feeds: from when on it stops waiting for replicas that are not connected. */
+  /** While the broker only feeds: when it stops waiting for replicas that are not connected. */
   feedsUntilMs: number | undefined;
   readonly policy: SyncStateSetPolicy;
   caughtUp: WantedSet;
   /** The brokers that a hand-over may yet elect, and from when on the result is certain. */
   successors: readonly { readonly id: number; readonly knownFromMs: number }[];
   nextPreferenceMs: number;
-  /** For how long each trouble has lasted. Ticks are added up, so a pause of the process is none. */
+  /** How long each trouble has lasted. Ticks are added up, so a pause of the process does not count. */
   readonly troubleMs: { stalled: number; unlisted: number; alone: number };
-  /** At the last tick. */
+  /** The flushed end of the log at the last tick. */
   flushedEnd: number;
   majorityEnd: number;
 }
@@ -127,7 +127,7 @@ export class ReplicaCore {
     }
   }
 
-  /** On a master: up to where the log may be confirmed. It may be infinite, and allocates nothing. */
+  /** On a master: up to where the log may be confirmed, perhaps infinite. Allocates nothing. */
   confirmLimit(quorum: Quorum, ownId: number, replicas: Reports): number {
     const { electable, next, voters, votes } = quorum;
     let limit = reachedBy(votes, voters, ownId, replicas);
@@ -153,7 +153,7 @@ export class ReplicaCore {
     return this.isAtStandby && !this.isFeeding;
   }
 
-  /** Whether it is the elected broker of a standby site, even if it only feeds. */
+  /** Whether this is the elected broker of a standby site, even if it only feeds. */
   get isAtStandby(): boolean {
     return this.#office?.isStandby === true;
   }
@@ -172,7 +172,7 @@ export class ReplicaCore {
     return Math.min(this.caughtUp.members.length, this.#inSync(quorum).length);
   }
 
-  /** Whether the group may have another master, of which this one cannot learn. */
+  /** Whether the group may have another master, without this broker being able to learn of it. */
   mayBeDeposed({ contact, quorum }: Pick<Facts, 'contact' | 'quorum'>): boolean {
     if (contact === 'electors') return false;
     if (quorum.electable === 'majority' || this.#isInMinority(quorum)) return true;
@@ -260,7 +260,8 @@ export class ReplicaCore {
     office.caughtUp = office.policy.decide(this.#inSync(quorum), progress, office.start, lagMsMax);
     const effects = isMajority ? this.#checkMajority(office, elapsedMs, facts) : [];
     if (office.troubleMs.alone >= ALONE_MS_MAX) {
-      // With records that nobody could copy, it would be the only broker that every voter accepts.
+      // With records that nobody could copy, this broker would be the only one that every voter
+      // accepts.
       return [{ kind: 'resign', cutAt: promisedEnd <= office.start ? office.start : undefined }];
     }
     return effects.concat(this.#admitSends(facts), this.#handOverIfDue(office, elapsedMs, facts));
@@ -300,12 +301,12 @@ export class ReplicaCore {
     const { isListed, nowMs, ownId } = facts;
     // In the order of the ids, so that two full brokers do not keep the role between them.
     const placeOf = (id: number): number => (id > ownId ? id : id + 2 ** 32);
-    // A full broker would only hand the role on. But one that feeds needs any successor.
+    // A full broker would only hand the role on. But a broker that only feeds takes any successor.
     const candidates = this.#findCandidates(facts, placeOf).filter(
       ({ isFull }) => isFull !== true || this.isFeeding,
     );
     const [next] = candidates;
-    // If no replica is listed either, clients still have their routes, and could learn no new one.
+    // If no replica is listed either, clients still have their routes, and could learn no new route.
     const isUnlisted = !isListed && next?.isListed === true;
     office.troubleMs.unlisted = isUnlisted ? office.troubleMs.unlisted + elapsedMs : 0;
     const fault = this.#findFault(office, elapsedMs, facts);
@@ -334,7 +335,7 @@ export class ReplicaCore {
     return troubleMs.unlisted < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
   }
 
-  /** Those that clients can find come first. */
+  /** The candidates that clients can find come first. */
   #findCandidates({ peers, quorum }: Facts, placeOf: (id: number) => number): Peer[] {
     return peers
       .filter(({ id }) => this.#inSync(quorum).includes(id))
@@ -376,7 +377,7 @@ export class ReplicaCore {
     const { log, nowMs, ownId, quorum, replicas } = facts;
     const fail = (failure: string): Effect[] => this.#endHandOver({ failure }, facts);
     if (office !== this.#office) return fail('this broker is no longer the master');
-    // Senders get their answers first, if they can: a former master refuses those that still wait.
+    // Senders get their answers first, if possible: a former master refuses senders that still wait.
     const limit = Math.max(log.confirmOffset, this.confirmLimit(quorum, ownId, replicas));
     const isAnswered = this.isFeeding || (limit >= log.appendedEnd && log.confirmOffset >= heldEnd);
     const isStalled = office.troubleMs.stalled >= this.#settings.syncFlushTimeout;

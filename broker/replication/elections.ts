@@ -16,9 +16,9 @@ export type OpenPort = (
 export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
 
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
-  /** The requests that it answers in place of `replication-handlers.ts`. */
+  /** The requests that the elections answer in place of `replication-handlers.ts`. */
   readonly handlers: GroupHandlers;
-  /** What a master without epochs tells its slaves in their place; see `ConfiguredRoles`. */
+  /** What a master without epochs tells its slaves instead of epochs; see `ConfiguredRoles`. */
   readonly isSync?: boolean;
   readonly mayLackTail?: boolean;
   readonly startMs?: number;
@@ -29,7 +29,7 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
-  /** Has this successor elected; without one, any other broker. */
+  /** Gets `successor` elected; without a `successor`, any other broker. */
   elect(successor?: number): Promise<ElectionResult>;
   /** Whether this broker should take the backups of its group. */
   isChosenForBackups(): Promise<boolean> | boolean;

@@ -16,15 +16,15 @@ import { replaceWithReserve } from './state/reserve-file.ts';
 
 export interface Epoch {
   readonly epoch: number;
-  /** Log offset of its first byte. */
+  /** Log offset of the epoch's first byte. */
   readonly start: number;
 }
 
-/** In place of a start that is somewhere in expired files. No record begins at this offset. */
+/** Replaces a start that is somewhere in expired files. No record begins at this offset. */
 const UNKNOWN_START = 1;
 /** The part of a log from before it was a DLedger log. Terms say nothing about its records. */
 export const PLAIN_EPOCH = 0;
-/** So many stay even if their records have expired. Replicas of RocketMQ take 1,000. */
+/** This many epochs stay even if their records have expired. RocketMQ's replicas accept 1,000. */
 const KEPT_EPOCHS = 500;
 
 export class Epochs {
@@ -42,7 +42,7 @@ export class Epochs {
     return this.all.at(-1);
   }
 
-  /** Durable when it returns. A full disk refuses it, unless the reserve file may be used. */
+  /** Durable when it returns. Fails on a full disk, unless the reserve file may be used. */
   begin(epoch: number, start: number, mayUseReserve = false): void {
     if (this.last?.epoch === epoch) return;
     const older = this.all.filter((entry) => entry.epoch < epoch && entry.start < start);
@@ -59,7 +59,7 @@ export class Epochs {
     if (format(entries) !== format(this.all)) this.#save(entries);
   }
 
-  /** For the terms of a DLedger log: brokers that kept different files disagree on where the first began. */
+  /** For DLedger terms: brokers that kept different files disagree on where the first term began. */
   forgetFirstStart(): void {
     const [first, ...later] = this.all;
     if (first === undefined || first.start <= UNKNOWN_START) return;

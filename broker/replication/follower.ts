@@ -1,5 +1,5 @@
 /**
- * The side of a slave: it keeps a connection to the master (`master-link.ts`). Before each one it
+ * The side of a slave: keeps a connection to the master (`master-link.ts`). Before each connection, it
  * compares the logs, does what `log-fit.ts` decides, and gets what the master's log no longer has.
  */
 import { generationOf } from '../../protocol/bodies/mod.ts';
@@ -56,19 +56,19 @@ export class Follower {
   /** Where the master serves clients, and its answer before the last connection. */
   master: Address | undefined;
   answer: Prepared = {};
-  /** The answer of the master of the last comparison, if it lacks messages that this log has kept. */
+  /** The master's answer at the last comparison, if the master lacks messages that this log has kept. */
   lackingMaster: Prepared | undefined;
   /** The master's confirm offset, which comes with each frame of the log. */
   confirmedByMaster = 0;
   /** See `MasterLog`. */
   lossEpoch: number | undefined;
-  /** From where on it has given up its log for that of the other site. */
+  /** The offset from which this broker has given up its log for the log of the other site. */
   cutOffset: number | undefined;
   /** Why the last attempt to follow has failed, if the reason is not the network. */
   refusal: string | undefined;
   /** Gets each answer of a master of this site. */
   onPrepared = (_answer: Prepared): void => undefined;
-  /** Port to the site: keeps the log from this offset on. Until it has, it returns why, and then reconnects. */
+  /** Port to the site: saves the log from `from` on. Until done it returns why, and then it reconnects. */
   keepTail = (_from: number): string | undefined => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
@@ -78,15 +78,15 @@ export class Follower {
   #path: SitePath | undefined;
   /** Runs while this broker is a slave. */
   #timer: Timer | undefined;
-  /** Each `reconnect` begins a round. An earlier one may still wait, but must change nothing. */
+  /** Each `reconnect` begins a round. An earlier round may still wait, but must change nothing. */
   #rounds = 0;
-  /** Of the last election. */
+  /** The role from the last election. */
   #role = { epoch: -1, ownId: 0 };
   /** The end of the master's log when this broker last connected; infinite before that. */
   #masterEnd: number = Number.POSITIVE_INFINITY;
   /** The log before this offset has the snapshot for missing tables. The next master may cut it. */
   #tablesEnd = 0;
-  /** The end of the last snapshot that a standby has asked for. It may not have that itself yet. */
+  /** The end of the last snapshot that a standby has asked for. The standby may not have it yet. */
   #relayedEnd = 0;
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
   #minOffsetAtSnapshot = 0;
@@ -138,7 +138,7 @@ export class Follower {
     return this.#state.saved.lack === 'tables' || store.confirmOffset < this.#tablesEnd;
   }
 
-  /** Until it has caught up again, this broker is elected only if no other can be. */
+  /** Until it has caught up again, this broker is elected only if no other broker can be. */
   noteLostTables(): void {
     this.distrustLog();
     if (this.#parts.logKind.protocol.hasEpochs) this.#state.noteLack('tables');
@@ -198,7 +198,7 @@ export class Follower {
     if (address !== undefined) void this.#run(address, () => round === this.#rounds);
   }
 
-  /** Has the master write a snapshot. The answer says where that is, if it does. */
+  /** Asks the master to write a snapshot. If it writes one, the answer says where. */
   async askForSnapshot(): Promise<Prepared | undefined> {
     return this.master && (await this.#askMaster(this.master, true));
   }
@@ -328,7 +328,7 @@ export class Follower {
     return history.epochs.at(-1)?.epoch !== this.#role.epoch;
   }
 
-  /** The log may come from another process than the one that was compared. */
+  /** The log may come from another process than the process whose log was compared. */
   #onHandshake(history: LogHistory): void {
     if (this.#isOtherTerm({ history })) refuse(`it is not the master of term ${this.#role.epoch}`);
     // A log without epochs was compared by its records.
@@ -388,7 +388,7 @@ export class Follower {
     return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;
   }
 
-  /** Only the elected broker of a standby knows that its site has had no copy. It tells its replicas. */
+  /** Only the elected broker of a standby knows what its site could not copy. It tells its replicas. */
   #noteMissed(): void {
     const { runtime, store } = this.#parts;
     const { minOffset = 0, minOffsetMs = 0 } = this.answer;

@@ -20,7 +20,7 @@ export interface LinkParts {
   readonly schedule: () => void;
 }
 
-/** An idle connection gets a heartbeat, and a silent one is ended. */
+/** An idle connection gets a heartbeat, and a silent connection is ended. */
 export class Pulse {
   lastReadMs: number;
   lastWriteMs: number;
@@ -53,7 +53,7 @@ export class Pulse {
   }
 }
 
-/** What a peer or a disk causes ends only one attempt to copy. Other errors are thrown again. */
+/** An error from a peer or a disk ends only one attempt to copy. Other errors are thrown again. */
 export function reasonOf(error: unknown): string {
   const expected = [DiskError, Failure, NetworkError, RemoteRefusal, StoreError];
   if (expected.some((kind) => error instanceof kind)) return (error as Error).message;

@@ -1,5 +1,5 @@
 /**
- * Asks the master what its log shares with this one. Where epochs cannot tell that, whole records are
+ * Asks the master what its log shares with this log. Where epochs cannot tell that, whole records are
  * compared, so the common part ends before the first record that differs.
  *
  * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
@@ -20,12 +20,12 @@ export async function askForHistory({ client }: Readers, master: Address): Promi
   const { GET_BROKER_EPOCH_CACHE: row } = brokerRequests;
   const { body } = await client.request(master, row, { header: {} });
   const { brokerId, epochList, maxOffset: end } = epochCache.decode(body);
-  // After a restart its log may be shorter, and no reason for a cut.
+  // A restarted former master may have a shorter log, which is no reason for a cut.
   if (brokerId !== 0) throw new NetworkError('Refused', 'it is not the master');
   return { epochs: epochList.map(({ epoch, startOffset: start }) => ({ epoch, start })), end };
 }
 
-/** The end of the last record that both have; undefined if there is none. */
+/** The end of the last record that both logs have; undefined if there is none. */
 export async function findCommonEnd(parts: Readers, master: Address): Promise<number | undefined> {
   const { store } = parts;
   const last = store.rawLog.lastRecord();

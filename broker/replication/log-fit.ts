@@ -2,8 +2,8 @@
  * The one rule for what a replica does with its log before it follows a master. It is pure;
  * `follower.ts` collects the facts and carries the result out.
  *
- * Invariant: it gives up no message that may have been promised and that the master lacks, unless a
- * person, or a master that did not wait, has accepted that loss.
+ * Invariant: a replica gives up no message that may have been promised and that the master lacks,
+ * unless a person, or a master that did not wait, has accepted that loss.
  */
 
 import { generationOf } from '../../protocol/bodies/mod.ts';
@@ -18,7 +18,7 @@ export interface FitRules {
   readonly protocol: Protocol;
   /** Whether the epochs are terms of Raft: each had one leader, and no loss is ever accepted. */
   readonly areTerms: boolean;
-  /** Why the log from `offset` on must not be given up, if it must not. */
+  /** Why the log from `offset` on must not be given up; undefined if it may be. */
   findPromise(offset: number, own: OwnLog, master: MasterLog): string | undefined;
   /** Two refusals, which say what a person can do. */
   readonly lacksPromised: string;
@@ -32,31 +32,31 @@ export interface OwnLog extends LogHistory {
   /** See `ReplicaState`. */
   readonly exitOffset: number;
   readonly confirmOffset: number;
-  /** These may have to read the disk, so they are asked only when they decide. */
+  /** These functions may have to read the disk, so they are called only when the result matters. */
   readonly hasMessagesFrom: (offset: number) => boolean;
   readonly hasDeletionFrom: (offset: number, alsoUnconfirmed?: boolean) => boolean;
   readonly isBoundary: (offset: number) => boolean;
   readonly hasJournal: () => boolean;
-  /** Whether its own retention would remove all its messages. */
+  /** Whether the replica's own retention would remove all its messages. */
   readonly hasExpired: () => boolean;
-  /** What it has saved in `gantry-lost/`. */
+  /** What the replica has saved in `gantry-lost/`. */
   readonly lostTails: () => readonly TailRange[];
 }
 
-/** The master's answer before a connection; empty for one that keeps no journal. */
+/** The master's answer before a connection; empty for a master that keeps no journal. */
 export type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
 
 export interface MasterLog extends Prepared {
   /** The last epoch that may lack confirmed records, if controllers say it. */
   readonly lossEpoch?: number | undefined;
   readonly history?: LogHistory | undefined;
-  /** If records were compared: the end of the last one that both have. */
+  /** If records were compared: the end of the last record that both logs have. */
   readonly sharedEnd?: number | undefined;
   /** Whether the logs begin with different records. */
   readonly hasOtherStart?: boolean;
   /** Whether the group has two sites, whose logs may have differed for a long time. */
   readonly hasSites?: boolean;
-  /** Whether it is the log of the other site, and does not go on from this one (`other-log.ts`). */
+  /** Whether this is the other site's log, and does not continue the own log (`other-log.ts`). */
   readonly isOtherLog?: boolean;
 }
 
@@ -110,8 +110,8 @@ function fitRelated(own: OwnLog, master: MasterLog): Fit {
 
 /**
  * Whether the elected broker of a standby still has a tail that this log has given up. The brokers of a
- * former primary cut one after another, and an election may come in between. If one that has cut copied
- * the tail again, they might never finish.
+ * former primary cut one after another, and an election may come in between. If a broker that has cut
+ * copied the tail again, the cutting might never finish.
  */
 export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: MasterLog): boolean {
   if (isStandby !== true || isCopying === true || history === undefined) return false;
@@ -120,7 +120,7 @@ export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: M
   return own.lostTails().some((tail) => hasTail(history, tail) && !hasTail(own, tail));
 }
 
-/** All of this log is then a lost tail. If its first files are gone, a person decides. */
+/** If so, this whole log is a lost tail. If its first files are gone, a person decides. */
 function hasBegunApart(own: OwnLog, master: MasterLog): boolean {
   const [ours, theirs] = [own.epochs.at(-1), master.history?.epochs[0]];
   if (master.hasSites !== true || own.start > 0 || ours === undefined) return false;
@@ -135,7 +135,7 @@ function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): 
     const wasPrimary = gap !== undefined && hasOtherGeneration(own, master);
     return wasPrimary ? { kind: 'copyAnew', reason: gap, saveFrom } : undefined;
   }
-  // A site that has begun again with empty stores must not take the other one's messages along.
+  // A site that has begun again with empty stores must not destroy the other site's messages.
   if (saveFrom === 0 && own.confirmOffset > 0 && own.hasMessagesFrom(0)) {
     return { kind: 'refuse', reason: own.rules.nothingShared };
   }
@@ -160,7 +160,7 @@ function findLastingChange(own: OwnLog, master: MasterLog, offset: number): stri
 /** Only a cut saves what it removes. So a log that cannot be cut is replaced only without messages. */
 function cutBack(own: OwnLog, at: number): Fit {
   if (at >= own.start && own.isBoundary(at)) return { kind: 'cut', at };
-  // With terms, `refuseCut` has shown that none of them was confirmed.
+  // With terms, `refuseCut` has shown that none of the messages was confirmed.
   return own.rules.areTerms && at < own.start
     ? UNUSED
     : replaceIfUnused(own, own.rules.nothingShared);
@@ -209,12 +209,12 @@ function isExpiredCopy(own: OwnLog): boolean {
 function refuseCut(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (shared === own.end) return undefined;
   if (master.mayLackTail === true) return LACKS_TAIL;
-  // It may be the master that has lost its log. After a crash the confirm offset may not show that.
+  // The master may have lost its log. After a crash the confirm offset may not show that.
   if (shared === undefined && own.hasMessagesFrom(0)) return own.rules.nothingShared;
   return own.rules.findPromise(shared ?? 0, own, master);
 }
 
-/** What a group with controllers has confirmed stays, unless they have given it up. */
+/** What a group with controllers has confirmed stays, unless the controllers have given it up. */
 export function findConfirmed(offset: number, own: OwnLog, master: MasterLog): string | undefined {
   if (offset < own.confirmOffset && !isGivenUp(offset, own, master)) return own.rules.lacksPromised;
   const exit = own.saved.exit?.offset ?? -1;

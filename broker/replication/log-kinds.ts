@@ -87,7 +87,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       const terms = epochs.filter((epoch) => epoch !== PLAIN_EPOCH);
       const history = await askForHistory(readers, master);
       const hasCommon = history.epochs.some(({ epoch }) => terms.includes(epoch));
-      // Terms say all about a log that has only terms.
+      // If a log has only terms, they describe it completely.
       if (hasCommon || (terms.length > 0 && terms.length === epochs.length)) return { history };
       return { sharedEnd: await findCommonEnd(readers, master) };
     },

@@ -13,14 +13,14 @@ import { encodeHistory, refuse } from './protocols.ts';
 
 /** Maximum bytes of the log in one write. */
 const WRITE_BYTES = 256 * 1024;
-/** So much is loaded from files at a time. Other work runs between two loads. */
+/** This much is loaded from files at a time. Other work runs between two loads. */
 const LOAD_BYTES = 8 * WRITE_BYTES;
 /** A slave that is fewer bytes behind counts as in sync: RocketMQ's `haMaxGapNotInSync`. */
 const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface SenderOwner extends LogProgress {
   readonly epochs: Epochs;
-  /** Whether a replica that has accepted the epochs may copy the log. Until then it is ignored. */
+  /** Whether a replica that has accepted the epochs may copy the log. It is ignored until it may. */
   admit(replicaId: number): boolean;
   /** A replica has reported the end of its log. */
   onReport(): void;
@@ -41,7 +41,7 @@ export class LogSender implements ConnectionEvents {
   readonly #parts: LinkParts;
   readonly #owner: SenderOwner;
   readonly #pacing: Pacing;
-  /** Undefined if the protocol has none. */
+  /** Undefined if the protocol has no epochs. */
   readonly #epochs: Epochs | undefined;
   readonly #read: (bytes: Buffer) => number | undefined;
   readonly #lent: { giveBack(): void }[] = [];
@@ -93,7 +93,7 @@ export class LogSender implements ConnectionEvents {
     }
   }
 
-  /** Sends a frame without bytes if the last one had an older confirm offset, and none is due. */
+  /** Sends an empty frame if the last frame had an older confirm offset, and no other frame is due. */
   announce(confirmOffset: number, idleMs: number): void {
     if (confirmOffset === this.#announced || !this.#mayWrite || this.pulse.idleMs < idleMs) return;
     this.#announced = confirmOffset;
@@ -156,7 +156,7 @@ export class LogSender implements ConnectionEvents {
     return true;
   }
 
-  /** A replica that gets a damaged record connects again, and asks for it first. */
+  /** A replica that gets a damaged record connects again, and asks for that record first. */
   #checkFirstRecord(): void {
     this.#awaitsRepair = this.#parts.store.rawLog.prepareCopy(this.nextOffset);
     this.#mayWrite = !this.#awaitsRepair;

@@ -11,7 +11,7 @@ import { ReceivedLog } from './received-log.ts';
 export class MasterLink implements ConnectionEvents {
   /** The address from which the log comes. */
   readonly master: string;
-  /** `refused`: the logs do not match. Undefined if nothing has come that would tell. */
+  /** `refused`: the logs do not match. Undefined until the master has sent something that decides. */
   outcome: 'answered' | 'refused' | undefined;
   readonly pulse: Pulse;
   readonly #parts: LinkParts;

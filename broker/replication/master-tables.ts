@@ -9,9 +9,9 @@ import { type DataVersion, isSameVersion, versionText } from '../../protocol/bod
 import type { RemotingClient, TypedRow } from '../../remoting/mod.ts';
 import { type Address, type Clock, endOfTurn, NetworkError } from '../../runtime/mod.ts';
 
-/** RocketMQ's own. Each request takes the fields that its row names. */
+/** RocketMQ's page sizes. Each request takes the fields that its row names. */
 const PAGE_SIZE = { maxTopicNum: 2000, maxGroupNum: 2000 };
-/** For a table that comes in one answer: about 700,000 groups. A larger one is not copied. */
+/** For a table that comes in one answer: about 700,000 groups. A larger table is not copied. */
 export const TABLE_BYTES_MAX = 256 * 1024 * 1024;
 export const TABLE_MS = 30_000;
 
@@ -65,7 +65,7 @@ export async function runFor<T>(master: PolledMaster, slices: Generator<'pause',
   }
 }
 
-/** Throws a `NetworkError` if this broker has become a master, or has another one. */
+/** Throws a `NetworkError` if this broker has become a master, or follows another master. */
 export function requireFollowed(master: Pick<PolledMaster, 'isFollowed'>): void {
   if (master.isFollowed()) return;
   throw new NetworkError('Reset', 'Cannot use the answer: it is from a former master');

@@ -7,10 +7,10 @@ import type { LinkParts } from './link.ts';
 
 /** In the runtime info of a replica that cannot follow without a snapshot, and so cannot be fed. */
 export const NEEDS_SNAPSHOT = 'needsSnapshot';
-/** Also there: the id of a broker, while a name server knows it. */
+/** Also in the runtime info: the id of a broker, while a name server knows the broker. */
 export const LISTED_ID = 'listedBrokerId';
 const ASK_MS = 200;
-/** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
+/** Equal disks do not reach a level at the same time. A disk this close to it counts as filling up. */
 const MARGIN_RATIO = 0.05;
 /** How long a master waits for a broker that is away: it may be restarting, and have room. */
 const AWAY_WAIT_MS = 60_000;
@@ -56,9 +56,9 @@ function hasMore(facts: ReadonlyMap<string, string>, ownStart: number): boolean 
 }
 
 /**
- * Tells an elected master whether it may remove files early. One full disk must remove nothing, so it
- * may only if the other disks are filling up too. Otherwise it hands over when it is full.
- * A group is full if the disks of all brokers that answer are filling up, and enough answer for a send.
+ * Tells an elected master whether it may remove files early. A single full disk must not cause that, so
+ * the master may only if the other disks are filling up too. Otherwise it hands over when it is full. A
+ * group is full if the disks of all brokers that answer are filling up, and enough answer for a send.
  */
 export function diskCounter(group: Group, find = group.findOthers) {
   let before = { away: '', sinceMs: 0, seenMs: 0 };

@@ -1,6 +1,6 @@
 /**
  * Polls a master without a journal for its topics, groups and offsets, so that this slave can replace
- * it. Each round fetches one table after another. A table that fails does not stop the others.
+ * that master. Each round fetches one table after another. A table that fails does not stop the others.
  */
 import {
   type ConsumerOffsetTable,
@@ -36,7 +36,7 @@ export class MetadataCopy {
   #timer: Timer | undefined;
   /** Made at the first start, when the files are loaded. A slave also starts when it gets its id. */
   #copy: CopiedTables | undefined;
-  /** One with a former master may still wait for its timeout. */
+  /** The current round. A round with a former master may still wait for its timeout. */
   #round: PolledMaster | undefined;
   /** The steps that failed in their last round. */
   readonly #failed = new Set<string>();
@@ -141,7 +141,7 @@ export class MetadataCopy {
       timers: async () => {
         if (timers === undefined) return;
         const body = await fetch('GET_TIMER_CHECK_POINT').catch((error: unknown) => {
-          // Timers may be turned off there.
+          // Timers may be turned off on the master.
           if (!(error instanceof RemoteRefusal)) throw error;
         });
         if (body && master.isFollowed()) timers.setEntry(TIMERS_KEY, body.toString('hex'));
@@ -152,7 +152,7 @@ export class MetadataCopy {
       },
       deletions: async () => {
         const { master: isMaster, masterCommitLogMaxOffset: logEnd } = await fetchStatus();
-        // The lists of a broker that is no master, or that has another log, show no deletions.
+        // The lists of a broker that is not the master, or that has another log, prove no deletions.
         if (!isMaster || logEnd < confirmedBefore || !followsLog()) return;
         await copy.removeUnlisted(master, confirmedBefore, logEnd);
       },

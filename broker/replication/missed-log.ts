@@ -1,4 +1,4 @@
-/** The brokers of a site pass on what it has missed as the standby, so that no election forgets it. */
+/** Brokers tell each other what their site has missed as standby, so that no election forgets it. */
 import type { Prepared } from './log-fit.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 
@@ -7,7 +7,7 @@ export function describeMissed({ saved: { missed } }: ReplicaState): Prepared {
   return { missedBytes: bytes, missedFromMs: fromMs, missedUntilMs: untilMs };
 }
 
-/** `answer` is that of the elected broker of the same site. */
+/** `answer` comes from the elected broker of the same site. */
 export function adoptMissed(state: ReplicaState, answer: Prepared): void {
   const { missedBytes: bytes, missedFromMs: fromMs = 0, missedUntilMs: untilMs = 0 } = answer;
   if (bytes !== undefined) state.note({ missed: { fromMs, untilMs, bytes } });

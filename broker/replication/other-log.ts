@@ -1,6 +1,6 @@
 /**
  * Notices that the other site has another log. Within a site, equal epochs mean equal records. But a
- * site that was rebuilt, empty or from a backup, counts its epochs again. So records must confirm them.
+ * site that was rebuilt, empty or from a backup, restarts its epochs. So records must be compared too.
  */
 import type { Address } from '../../runtime/mod.ts';
 import type { QueueStore } from '../../store/mod.ts';

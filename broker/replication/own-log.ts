@@ -1,4 +1,4 @@
-/** What a replica knows about its own log when it compares that with a master's (`log-fit.ts`). */
+/** What a replica knows about its own log when it compares the log with a master's (`log-fit.ts`). */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
 import { hasUnconfirmedDeletion } from '../journal/records.ts';

@@ -2,15 +2,15 @@
  * Decides when one replica gets the new bytes of the log. A write and its report cost both brokers as
  * much as many messages do. So a replica that the quorum does not need gets larger and rarer batches.
  *
- * Nothing here knows the quorum rule: a replica is surplus if its last report came when others had
- * already made those bytes safe. It is needed again as soon as the others are late.
+ * Nothing here knows the quorum rule: a replica is surplus if its last report came when other replicas
+ * had already made those bytes safe. It is needed again as soon as the other replicas are late.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 
 export interface Pace {
   /** The time between two batches of a surplus replica. */
   readonly periodMs: number;
-  /** How often the others are checked meanwhile. If they stop, a sender loses at most twice this time. */
+  /** How often the other replicas are checked. If they stop, a sender loses at most twice this time. */
   readonly checkMs: number;
 }
 
@@ -24,7 +24,7 @@ export interface LogProgress {
   readonly pace: Pace;
   /** How much of the log replicas may get. */
   sendableEnd(): number;
-  /** How much of it needs no further copy; 0 if every replica must get it at once. */
+  /** How much of the log needs no further copy; 0 if every replica must get the log at once. */
   quorumEnd(): number;
 }
 
@@ -37,7 +37,7 @@ export class Pacing {
   #steadyFromMs = Number.POSITIVE_INFINITY;
   /** Runs while bytes are held back. */
   #timer: Timer | undefined;
-  /** What the others must have at the next check. */
+  /** What the other replicas must have at the next check. */
   #awaitedEnd = 0;
 
   /** After `holdsBack` has returned true, `send` is called to ask again. */
@@ -47,7 +47,7 @@ export class Pacing {
     this.#send = send;
   }
 
-  /** The replica has more than before. Call this before that counts for the quorum. */
+  /** The replica has more than before. Call this before the report counts for the quorum. */
   noteReport(logEnd: number): void {
     this.#isSurplus = logEnd > 0 && logEnd <= this.#progress.quorumEnd();
   }
@@ -71,7 +71,7 @@ export class Pacing {
     return true;
   }
 
-  /** After a long turn, the report of the others may have come and still be unread. */
+  /** After a long turn, the reports of other replicas may have come and still be unread. */
   readonly #checkAfterInput = (): void => this.#clock.endOfTurn(this.#check);
 
   readonly #check = (): void => {

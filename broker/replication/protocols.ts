@@ -28,14 +28,14 @@ const HISTORY_BYTES = 20;
 const EPOCH_BYTES = 12;
 /** RocketMQ's own replicas take no larger frames. */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
-/** Larger than any frame or record, so only those that the store refuses can fill it. */
+/** Larger than any frame or record, so only records that the store refuses can fill the buffer. */
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
 const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };
 
 export interface Hello {
   readonly replicaId: number;
-  /** Whether it tells the controllers at once that it has left its master, and where its log ends. */
+  /** Whether the replica tells the controllers at once that it left its master, and where its log ends. */
   readonly canBeFenced?: boolean;
 }
 
@@ -77,7 +77,7 @@ export class Protocol {
     return header;
   }
 
-  /** The result reads one connection, and returns the newest report that the bytes complete. */
+  /** The returned function reads one connection, and returns the newest complete report. */
   readReplica(onHello: (hello: Hello) => void): (bytes: Buffer) => number | undefined {
     const frames = new FrameBuffer();
     let newest: number | undefined;
@@ -96,7 +96,7 @@ export class Protocol {
     };
   }
 
-  /** The result reads one connection. */
+  /** The returned function reads one connection. */
   readMaster(events: MasterEvents): (bytes: Buffer) => void {
     const { headerBytes, offsetAt, sizeAt } = this.#layout;
     const frames = new FrameBuffer();
@@ -134,11 +134,11 @@ export class Protocol {
 
 /** Keeps the beginning of a frame or a record until the rest has come. */
 export class FrameBuffer {
-  /** The first `length` of them are valid. */
+  /** The first `length` bytes are valid. */
   bytes: Buffer = Buffer.alloc(0);
   length = 0;
 
-  /** Throws a `StoreError` if it is full. */
+  /** Throws a `StoreError` if the buffer is full. */
   add(bytes: Buffer, start: number, end: number): void {
     if (start === end) return;
     const needed = this.length + end - start;

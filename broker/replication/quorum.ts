@@ -9,7 +9,7 @@ export interface Rule {
 export interface Quorum extends Rule {
   /** Rules that the electors may adopt at any moment. A record must meet them too. */
   readonly next?: readonly Rule[];
-  /** A sender also waits until any so many brokers have its message, the master included. */
+  /** A sender also waits until this many brokers of any kind have its message, the master included. */
   readonly copies: number;
   /** Sends are refused while fewer brokers are in sync. */
   readonly inSyncMin: number;

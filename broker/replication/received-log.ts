@@ -29,7 +29,7 @@ export class ReceivedLog {
     if (at < end) this.#rest.add(bytes, store.appendRecords(bytes, at, end), end);
   }
 
-  /** Offers the store what it has not taken yet. Returns whether it takes any. Throws a `StoreError`. */
+  /** Offers the store the bytes that it has refused. Returns whether it takes any. Throws `StoreError`. */
   storeRest(): boolean {
     const { bytes, length } = this.#rest;
     if (length === 0) return false;

@@ -19,7 +19,7 @@ const TICKET_MS = 60_000;
 const TICKETS_MAX = 256;
 const DIAL_MS = 3000;
 const OPENING_MS_MAX = 10_000;
-/** One more replaces the oldest. */
+/** A further connection replaces the oldest. */
 const OPENINGS_MAX = 32;
 const ADVICE = 'Replicas of RocketMQ need replicationPortOpen=true';
 export const NO_TICKET = `it has no valid ticket. ${ADVICE}`;
@@ -27,7 +27,7 @@ export const NO_TICKET = `it has no valid ticket. ${ADVICE}`;
 export class ReplicaGate {
   readonly #parts: LinkParts;
   readonly #tls: ReturnType<typeof serverTlsOf>;
-  /** When each runs out. */
+  /** When each ticket expires. */
   readonly #tickets = new Map<string, number>();
   /** Each function ends a connection that has not been admitted yet. */
   readonly #openings = new Set<(reason: string) => void>();
@@ -55,7 +55,7 @@ export class ReplicaGate {
     return { takesTls, ticket };
   }
 
-  /** Calls `admit` when the peer has shown what it must. */
+  /** Calls `admit` when the peer has shown the required TLS and ticket. */
   accept(connection: Connection, admit: (one: Connection) => ConnectionEvents): ConnectionEvents {
     const [{ clock }, tls] = [this.#parts.runtime, this.#tls];
     if (tls === undefined && !this.#parts.config.authenticationEnabled) return admit(connection);
@@ -72,7 +72,7 @@ export class ReplicaGate {
     const [oldest] = this.#openings;
     if (this.#openings.size >= OPENINGS_MAX) oldest?.(`${OPENINGS_MAX} newer ones wait`);
     this.#openings.add(refuse);
-    // Reads the connection itself, and then the one inside its TLS.
+    // Reads the connection itself, and then the connection inside its TLS.
     const read = (stream: Connection): ConnectionEvents => {
       const isSecure = stream !== connection;
       let all: Buffer = Buffer.alloc(0);
@@ -103,7 +103,7 @@ export class ReplicaGate {
     for (const refuse of this.#openings) refuse('this broker is no longer the master');
   }
 
-  /** Whether it was admitted only because of `accessLogOnly`, which is off now. */
+  /** Whether the connection was admitted only because of `accessLogOnly`, which is off now. */
   isNoLongerTolerated(connection: Connection): boolean {
     return !this.#parts.config.accessLogOnly && this.#tolerated.has(connection);
   }

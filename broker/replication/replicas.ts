@@ -7,7 +7,7 @@ import { REPLICA_PACE, STANDBY_PACE } from './pacing.ts';
 import { reachedBy } from './quorum.ts';
 import { NO_TICKET, ReplicaGate } from './replica-gate.ts';
 
-/** Connections that do not follow the log yet. One more replaces the oldest. */
+/** Connections that do not follow the log yet. A further connection replaces the oldest. */
 const NEWCOMERS_MAX = 32;
 /** A standby has one connection, but its former leaders may not know of their successor yet. */
 const OTHER_SITE_MAX = 4;
@@ -17,9 +17,9 @@ const CLOSED = 'Closed the connection of a replica';
 const NO_PORT = 'Cannot listen for replicas: this broker has none until `haListenPort` is free';
 
 export class Replicas {
-  /** The oldest first. If a replica has two, the newer one counts: the older is about to close. */
+  /** The oldest first. If a replica has two connections, the newer counts: the older is about to close. */
   senders: readonly LogSender[] = [];
-  /** Those of a standby. They get only confirmed records, and no sender waits for them. */
+  /** The connections of a standby. They get only confirmed records, and no producer waits for them. */
   #ofOtherSite: readonly LogSender[] = [];
   readonly #parts: LinkParts;
   readonly #owner: SenderOwner;
@@ -77,15 +77,15 @@ export class Replicas {
     return sender.replicaEnd >= end && sender.nextOffset >= this.#parts.store.appendedEnd;
   }
 
-  /** For a broker that can be elected at any time. Rejects with a `NetworkError` if it is in use. */
+  /** For a broker that can be elected at any time. Rejects with a `NetworkError` if the port is in use. */
   holdPort(): Promise<Listener> {
     this.#isPortHeld = true;
     return this.#open();
   }
 
   /**
-   * What a replica needs to connect. Only now is a port that was taken tried again: a broker without
-   * replicas must not take it from a neighbour that restarts.
+   * What a replica needs to connect. A port that was in use is tried again only now: a broker without
+   * replicas must not take the port from a neighbour that restarts.
    */
   offer(isForBroker: boolean) {
     if (this.#isPortTaken && this.#listener !== undefined) this.#listen();
@@ -112,7 +112,7 @@ export class Replicas {
     this.dropAll('this broker is no longer their master');
   }
 
-  /** From now on, what they have reported counts no more. */
+  /** From now on, the reports of these replicas no longer count. */
   dropAll(reason: string): void {
     for (const sender of this.#all) sender.end(reason);
     this.senders = [];

@@ -96,7 +96,7 @@ async function prepareAtMaster(
   if (core.isFeeding) return { isFeeding: true };
   if (!needsSnapshot && journal().isOn) return {};
   const [snapshot] = await Promise.all([journal().writeSnapshot(), light.prepareReplica()]);
-  // The replicas of a standby hear of no election here, so none may cut their snapshot.
+  // The replicas of a standby hear of no election here, so no election may cut their snapshot.
   if (isOtherSite && snapshot !== undefined) await journal().safe();
   return { ...snapshot };
 }

@@ -32,7 +32,7 @@ const ALONE =
 
 /** Ports to the registration and the group port, which are created later. */
 export interface MembershipPorts {
-  /** The group has a new master, perhaps this broker. From the first on, clients may find this one. */
+  /** The group has a new master, perhaps this broker. After the first, clients may find this broker. */
   readonly onMaster: (isFirst: boolean) => void;
   readonly onCutOff: () => void;
   /** Whether a name server has this broker in its routes. */
@@ -52,7 +52,7 @@ type Performers = {
 };
 
 export class Replication<Source extends Elections = Elections> {
-  /** Whether another broker can become the master while this one still believes that it is. */
+  /** Whether another broker can become the master while this broker still believes that it is master. */
   readonly hasElections: boolean;
   readonly runtime: ReplicationParts['runtime'];
   readonly config: ReplicationParts['config'];
@@ -66,12 +66,12 @@ export class Replication<Source extends Elections = Elections> {
   readonly core: ReplicaCore;
   readonly state: ReplicaState;
   readonly epochs: Epochs;
-  /** These two run while this broker is the master, and while it is a slave. */
+  /** The first runs while this broker is the master, the second while it is a slave. */
   readonly replicas: Replicas;
   readonly follower: Follower;
   /** For short requests to the controllers and the other brokers. */
   readonly client: RemotingClient;
-  /** Set by the part that knows them: the elections, or the client of the name servers. */
+  /** Set by the part that knows the other brokers: the elections, or the client of the name servers. */
   findOthers = (): Promise<Others> => Promise.resolve(undefined);
   /** The id of this broker as an elected master's slave; 0 until it has one. */
   ownId = 0;
@@ -79,7 +79,7 @@ export class Replication<Source extends Elections = Elections> {
   acknowledgedEnd = 0;
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
   lastLoss: LogLoss | undefined;
-  /** Whether the next takeover is such a one, whatever its own election says. */
+  /** Whether the next takeover may lose such messages, whatever its own election says. */
   mayLackTail = false;
   /** The generation that this process has begun with the whole log of the other site. */
   switchedGeneration: number | undefined;
@@ -164,7 +164,7 @@ export class Replication<Source extends Elections = Elections> {
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
-    // It may cut this log and copy other records, which its former master has not confirmed.
+    // This broker may cut its log and copy other records, which its former master has not confirmed.
     follower.confirmedByMaster = 0;
     runtime.log.info('This broker leads a standby', {
       masterEpoch: epoch,
@@ -203,7 +203,7 @@ export class Replication<Source extends Elections = Elections> {
     this.step({ kind: 'tick', elapsedMs });
     if (!role.isMaster && !this.core.isStandingBy) return;
     for (const sender of replicas.senders) sender.announce(store.confirmOffset, elapsedMs);
-    // What this master wrote outside the group belongs to it once a quorum has some of it.
+    // What this master wrote outside the group belongs to the group once a quorum has some of it.
     const { exit } = state.saved;
     const isShared = role.isMaster && this.#confirmLimit > (exit?.offset ?? Infinity);
     if (isShared) state.note({ exit: undefined });
@@ -215,7 +215,7 @@ export class Replication<Source extends Elections = Elections> {
     return await this.#handOver.promise;
   }
 
-  /** Until then the broker accepts no messages and is in no route. */
+  /** Until it has a role, the broker accepts no messages and is in no route. */
   get hasRole(): boolean {
     return this.core.epoch >= 0;
   }
@@ -257,7 +257,7 @@ export class Replication<Source extends Elections = Elections> {
     const { FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SYSTEM_ERROR } = responseCodes;
     const awaitsSlaves = this.#replicatedEnd < store.flushedEnd;
     const timeoutMs = awaitsSlaves ? config.slaveTimeout : config.syncFlushTimeout;
-    // Clients take both other codes for a success, but the next master may not have the message.
+    // Clients treat the two other codes as success, but the next master may not have the message.
     return this.hasElections && this.#replicatedEnd < store.writtenEnd
       ? { timeoutMs, code: SYSTEM_ERROR, remark: NO_QUORUM }
       : { timeoutMs, code: awaitsSlaves ? FLUSH_SLAVE_TIMEOUT : FLUSH_DISK_TIMEOUT };
@@ -397,7 +397,7 @@ export class Replication<Source extends Elections = Elections> {
     const loss = { logEnd: store.writtenEnd, wallMs: runtime.clock.wallMs(), isNew: true };
     this.lastLoss = isLossAccepted || this.#isTailUnsure ? loss : undefined;
     this.mayLackTail = false;
-    // Its predecessor may have acknowledged the whole log.
+    // The former master may have acknowledged the whole log.
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     const isWhole = state.saved.lack !== 'tables';
@@ -409,7 +409,7 @@ export class Replication<Source extends Elections = Elections> {
     return this.mayLackTail || this.state.logState === 'mayLackTail' || (isFeeding && !isStandby);
   }
 
-  /** The replicas of a standby may have what it has cut, so they must compare their logs again. */
+  /** The replicas of a standby may have what this broker has cut, so they must compare logs again. */
   #onLost(from: number): void {
     if (!this.core.isStandingBy) return;
     this.acknowledgedEnd = Math.min(this.acknowledgedEnd, from);
@@ -436,7 +436,7 @@ export class Replication<Source extends Elections = Elections> {
     const areEnough = this.#accepters.add(replicaId).size + 1 >= requiredCopies;
     const isAdmitted = areEnough && !findDiskError(() => state.save({ lone: undefined }));
     if (!isAdmitted && !haveOthersWaited) log.warn(TOO_FEW_REPLICAS, { requiredCopies });
-    // Their next report would come only after some seconds.
+    // The next report of the waiting replicas would come only after some seconds.
     if (isAdmitted && haveOthersWaited) clock.endOfTurn(() => this.replicas.dropNewcomers());
     return isAdmitted;
   }

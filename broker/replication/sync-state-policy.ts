@@ -8,7 +8,7 @@
  */
 import type { Facts } from './core-events.ts';
 
-/** If senders wait only for a majority, a replica that is this far behind may join. */
+/** If senders wait only for a majority, a replica that is up to this far behind may join. */
 const JOINING_LAG_MS = 250;
 
 export interface WantedSet {

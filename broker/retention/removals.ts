@@ -3,8 +3,9 @@
  * where the log begins and appends that to the journal, with its time for expiry. Every broker removes
  * files when that record is confirmed.
  *
- * A master removes first if it needs room, or if a full replica may be what holds the record up. A
- * replica that gets no record, from such a master or an older one, asks where the master's log begins.
+ * A master removes files without waiting if it needs room, or if a full replica may delay the record. A
+ * replica that gets no record, from such a master or an older version, asks where the master's log
+ * begins.
  */
 import type { RemovalsEntry } from '../../protocol/bodies/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
@@ -26,7 +27,7 @@ export interface RemovalsParts {
   readonly hasJournal: () => boolean;
 }
 
-/** It is also a table of the journal, with one key. */
+/** This class is also a table of the journal, with one key. */
 export class Removals {
   readonly #parts: RemovalsParts;
   readonly changes = new Changes();

@@ -204,7 +204,7 @@ function findKept(
   store: SendBackParts['store'],
   { group, offset, originTopic = '' }: SendBack['header'],
 ): DecodedRecord | 'replaced' | undefined {
-  // The Java client names the topic without its namespace, and that may be the name of another one.
+  // The Java client names the topic without its namespace, and another topic may have that name.
   if (!originTopic.startsWith(group.slice(0, group.indexOf('%') + 1))) return undefined;
   const found = store.findKept(originTopic, offset);
   return typeof found === 'object' ? decodeRecord(found) : found;
@@ -294,7 +294,7 @@ function propertiesOf(
     properties.set(PROPERTY.ORIGIN_MESSAGE_ID, id);
   }
   const from = properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
-  // A resend takes the rest of such a name for the topic. That is right only for its owner.
+  // A resend treats the rest of such a name as the topic. That is right only for the topic's owner.
   if (from.startsWith(popRetryTopicV1(group, '')) && !retryOwners.isOnlyOwner(from, group)) {
     properties.set(PROPERTY.ORIGIN_UNCHECKED, 'true');
   }

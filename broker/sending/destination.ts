@@ -1,7 +1,7 @@
 /**
- * Decides where a client's message is stored, for the fast and the slow path: in the half topic if
- * it belongs to a transaction, in the delay topic or the timer topic if it requests a delay,
- * otherwise in its queue, which a priority replaces.
+ * Decides where a client's message is stored, for the fast and the slow path: in the half topic if it
+ * belongs to a transaction, in the delay topic or the timer topic if it requests a delay, otherwise in
+ * its queue. A priority chooses another queue.
  */
 import {
   encodeHandle,
@@ -34,7 +34,7 @@ interface SendFlags {
   readonly reconsumeTimes?: number | undefined;
 }
 
-/** Changes `properties` to those that are stored. Throws a `Failure` if the message is refused. */
+/** Changes `properties` into the properties to store. Throws a `Failure` if the message is refused. */
 export function destinationOf(
   parts: DestinationParts,
   wanted: Target,
@@ -57,7 +57,7 @@ export function destinationOf(
   return parts.timerTopic.route(target, properties) ?? parts.delayTopic.route(target, properties);
 }
 
-/** With this a producer can take back a message that waits in the slot that begins at `outMs`. */
+/** The handle with which a producer can recall a message from the slot that begins at `outMs`. */
 export function recallHandleOf(
   { config }: DestinationParts,
   topic: Topic,
@@ -67,7 +67,7 @@ export function recallHandleOf(
   return encodeHandle({
     topic: topic.name,
     brokerName: config.brokerName,
-    // The first time in its slot.
+    // The first time in the message's slot.
     timeMs: outMs + 1,
     uniqueKey,
   });

@@ -53,7 +53,7 @@ export function fastBatch(parts: SendParts): FastHandler {
   };
 }
 
-/** Undefined if nothing was stored. */
+/** Returns undefined if nothing was stored. */
 function store(parts: SendParts, topic: Topic, batch: Buffer): LogOffset[] | undefined {
   const { intake, limits } = parts;
   const { input, output } = intake;
@@ -74,7 +74,7 @@ function store(parts: SendParts, topic: Topic, batch: Buffer): LogOffset[] | und
   return appendRest(parts, topic, item, logOffsets) === 'stored' ? logOffsets : undefined;
 }
 
-/** Infinite if the slow path must tell why the batch is refused. */
+/** Returns infinity if the slow path must explain why the batch is refused. */
 function measure(parts: SendParts, item: BatchCursor, extra: Buffer, topic: Topic): number {
   try {
     return requireStorable(parts, item, extra, topic);

@@ -160,7 +160,7 @@ function acknowledge(
   }
 }
 
-/** Has the result of an append that finds a reserved property. */
+/** Returns the same result as an append that finds a reserved property. */
 function readProperties(input: Append, properties: PropertyList): 'reserved' {
   const { propertiesStart: start, propertiesEnd: end } = input;
   if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);

@@ -1,5 +1,5 @@
 /**
- * A priority is a queue number: a message goes to the queue of its priority, or to the last one,
+ * A priority is a queue number: a message goes to the queue of its priority, or to the last queue,
  * whatever the type of its topic. `broker/pop/selection.ts` reads the queues in that order.
  */
 import { DELAY_PROPERTIES, PROPERTY, type PropertyList, priorityOf } from '../../protocol/mod.ts';
@@ -18,7 +18,7 @@ export function routeByPriority(target: Target, properties: PropertyList): Targe
     return target;
   }
   const { topic } = target;
-  // The queues of a static topic are spread over brokers, so its clients choose.
+  // The queues of a static topic are spread over brokers, so the client chooses the queue.
   if (topic.mapping !== undefined) return target;
   return { topic, queueId: Math.min(priority, Math.max(0, topic.config.writeQueueNums - 1)) };
 }

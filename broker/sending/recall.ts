@@ -140,7 +140,7 @@ function storeRecall(
   parts.quotas.count(topic, userName, 1, bytes);
 }
 
-/** Returns the size of its properties. */
+/** Returns the size of the marker's properties. */
 function storeMarker(
   parts: RecallParts,
   { connection, header }: Request<Table, 'RECALL_MESSAGE'>,

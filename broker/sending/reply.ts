@@ -46,7 +46,7 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   const { properties = '', queueId } = request.header;
   parts.limits.require(topic, topic, parseProperties(properties), userName);
   const bytes = sentBytes(request.body.length, Buffer.byteLength(properties));
-  // Further replies arrive while this one waits. A refused one gets its credit back.
+  // Further replies arrive while this reply waits. A refused reply gets its credit back.
   parts.quotas.count(topic, userName, 1, bytes);
   const outcome = await push(parts, request);
   const stored = parts.config.storeReplyMessageEnable

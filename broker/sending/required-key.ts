@@ -1,8 +1,8 @@
-/** A compacted topic keeps the newest message of each key, so it takes no message without one. */
+/** A compacted topic keeps the newest message of each key, so it takes no message without a key. */
 import { Failure, PROPERTY } from '../../protocol/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 
-/** The remark begins with RocketMQ's. */
+/** The remark begins with RocketMQ's text. */
 export function requireKey(
   topic: Topic,
   properties: { get(name: string): string | undefined },

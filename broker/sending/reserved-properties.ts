@@ -12,10 +12,7 @@ import {
   parseProperties,
 } from '../../protocol/mod.ts';
 
-/**
- * Never stored: this property is a consumer's receipt handle, which would be mistaken for a new
- * one.
- */
+/** Never stored: this property is a consumer's receipt handle, and would be mistaken for a new handle. */
 export const STRIPPED = PROPERTY.POP_CHECK_POINT;
 
 export const FEATURE_NAMES: readonly string[] = [
@@ -34,8 +31,8 @@ export const featureProperties: PropertyNames = new PropertyNames([
 ]);
 
 /**
- * Throws if a message says that it is a batch but has no system flag of one: consumers would take it
- * for a plain message.
+ * Throws if a message says that it is a batch but lacks the system flag of a batch: consumers would
+ * mistake it for a plain message.
  */
 export function requireNoBatch(properties: PropertyLookup): void {
   const count = properties.get(PROPERTY.INNER_NUM);

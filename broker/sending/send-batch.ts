@@ -1,6 +1,6 @@
 /**
- * A batch: several messages for one queue in one request. Each is stored as a separate record, with
- * its own properties followed directly by those of the batch. Topics with batches store it as a
+ * A batch: several messages for one queue in one request. Each is stored as a separate record, with its
+ * own properties followed directly by the batch's properties. A topic for batches stores the batch as a
  * whole (`send-whole-batch.ts`).
  */
 import {
@@ -63,7 +63,7 @@ export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTa
       `Cannot store the batch: it has ${body.length} bytes, maxMessageSize is ${config.maxMessageSize}`,
     );
   }
-  // A client may have counted the messages of a batch, but that is done here.
+  // A client may have counted the messages of a batch, but only the broker's count is used.
   const shared = closed(
     Buffer.from(withoutProperty(request.header.properties ?? '', PROPERTY.INNER_NUM)),
   );
@@ -164,7 +164,7 @@ function requireBatchTopic(topic: Topic): void {
   if (isRetryTopic(topic.name)) {
     throw new Failure('IllegalMessage', `batch request does not support retry group ${topic.name}`);
   }
-  // Its messages would not get the properties that the broker adds.
+  // The batch's messages would not get the properties that the broker adds.
   if (isDeadLetterTopic(topic.name) && topic.stored.hasBatches) {
     throw new Failure('IllegalMessage', 'Cannot store the batch: send dead letters one by one');
   }

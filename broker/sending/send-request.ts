@@ -75,8 +75,8 @@ export function fillRequest(
 
 /**
  * Consumers may send to their retry topic, and name any origin there. A mark keeps a resend of dead
- * letters from believing that. Outside of the sender's own topics, another says which tenant has
- * sent it. Both come last, so they replace what a client has set. The fast paths take no such message.
+ * letters from trusting that origin. Outside the sender's own topics, a second mark names its tenant.
+ * Both marks come last, so they replace what a client has set. The fast paths take no such message.
  */
 export function addedPropertiesOf(
   parts: SendParts,

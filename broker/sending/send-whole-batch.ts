@@ -19,7 +19,7 @@ export interface WholeBatch {
   readonly items: readonly BatchItem[];
   /** Properties of the batch. */
   readonly properties: Buffer;
-  /** Its unique key. */
+  /** The unique key of the batch. */
   readonly key: string;
 }
 

@@ -84,7 +84,7 @@ function send(
   hasWaited = false,
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
   const { body, header, userName } = request;
-  // Again after each wait: the check and the count must be in one step.
+  // Repeated after each wait: the check and the count must be in one step.
   const named = parts.topics.find(header.topic) ?? { name: header.topic, quota: undefined };
   parts.quotas.requireCredit(named, userName);
   parts.intake.makeRoom();
@@ -128,7 +128,7 @@ function isWholeBatch({ header }: SendRequest, topic: Topic): boolean {
   );
 }
 
-/** A message does not overtake those that already wait for its topic. */
+/** A message does not overtake the messages that already wait for its topic. */
 function mustWait({ isSaved, waitingSends }: Topic, hasWaited: boolean): boolean {
   return !isSaved || (waitingSends > 0 && !hasWaited);
 }
@@ -170,7 +170,7 @@ function sendOne(
 ): void {
   const { intake } = parts;
   const { body, command, connection } = request;
-  // In a compacted topic, that is a tombstone.
+  // In a compacted topic, an empty body is a tombstone.
   if (body.length === 0 && !target.topic.isCompacted) {
     throw new Failure('IllegalMessage', 'Cannot store the message: it has no body');
   }

@@ -1,7 +1,7 @@
-/** Keeps `otherSiteBytesPerSecond` over all connections. It counts bytes, so a new limit holds at once. */
+/** Enforces `otherSiteBytesPerSecond` over all connections. A new limit applies at once. */
 import type { Clock } from '../../runtime/mod.ts';
 
-/** After a quiet time, the bytes of this time may come at once. */
+/** After a quiet period, the allowance for this much time may be used at once. */
 const BURST_MS = 100;
 const CHECK_MS = { min: 5, max: 500 };
 

@@ -17,7 +17,7 @@ import { reasonOf } from '../replication/link.ts';
 import type { Replication } from '../replication/replication.ts';
 import { LinkLimit } from './link-limit.ts';
 
-/** So much of the log may wait for the replicas of the standby. */
+/** This much of the log may wait for the replicas of the standby. */
 const UNCONFIRMED_BYTES_MAX = 16 * 1024 * 1024;
 /** For what is watched by heartbeats, and so needs no timeout. */
 export const UNLIMITED_MS = 2 ** 31 - 1;
@@ -57,7 +57,7 @@ export class LogStream implements SitePath {
 
   readonly fetchCompacted: SitePath['fetchCompacted'] = async (ask, header, requireWanted) => {
     const { config, runtime } = this.#replication;
-    // It asks for no record. If it times out and no byte has come meanwhile, the connection is closed.
+    // Asks for no record. If this times out and no byte has come meanwhile, the connection is closed.
     const reminder = { topic: '', ...header, offset: Number.MAX_SAFE_INTEGER };
     const remind = (): void => void ask(reminder, config.haHousekeepingInterval).catch(reasonOf);
     const timer = runtime.clock.every(REMINDER_MS, remind);
@@ -85,7 +85,7 @@ export class LogStream implements SitePath {
     const check = (): void => {
       timer = mustWait() ? runtime.clock.after(limit.checkMs, check) : undefined;
       if (timer === undefined) stream.resume();
-      // This silence is not the primary's.
+      // The limit causes this silence, not the primary.
       else if (limit.isExceeded) events.onData(NO_BODY);
     };
     return {

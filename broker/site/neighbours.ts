@@ -1,6 +1,7 @@
 /**
- * Asks about the other broker groups of this site. A group that has never met the other site needs that:
- * the controllers know their generation, and only their brokers know whether this site is the primary.
+ * Asks about the other broker groups of this site, for a group that has never met the other site. The
+ * controllers know those groups' generation, and only their brokers know whether this site is the
+ * primary.
  */
 import { type SiteStatus, siteStatus } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';

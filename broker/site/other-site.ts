@@ -5,9 +5,9 @@ import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, type Clock, formatAddress } from '../../runtime/mod.ts';
 import { reasonOf } from '../replication/link.ts';
 
-/** An older answer counts as none. It includes a TLS handshake between continents. */
+/** An older answer is ignored. The time allows for a TLS handshake between continents. */
 const ANSWER_MS = 3000;
-/** While the elected broker answers and nothing changes, the others only confirm that it has no successor. */
+/** While the elected broker answers unchanged, other brokers only confirm that it has no successor. */
 const ASK_ALL_MS = 1000;
 
 export interface Contact {

@@ -1,13 +1,14 @@
 /**
  * How current a standby is. A message is appended before it is acknowledged. So a log that has a record
  * from some time has all that was acknowledged before. A busy primary adds records to the journal while
- * its standby asks, and the standby reads their time from its own log. A dead link cannot move it.
+ * its standby asks, and the standby reads their time from its own log. A dead link cannot advance that
+ * time.
  *
- * An idle primary writes nothing. It has its controllers confirm that it is still the master, and
- * reports the time of that.
+ * An idle primary writes nothing. It asks its controllers to confirm that it is still the master, and
+ * reports the time of the confirmation.
  *
- * All these times are by the earlier of the two sites' clocks, so one wrong clock promises nothing false.
- * They are not store times, which stay ahead after a clock was.
+ * All these times are by the earlier of the two sites' clocks, so one wrong clock promises nothing
+ * false. They are not store times, which stay in the future after a clock was ahead.
  */
 import type { SiteReport } from '../../protocol/bodies/mod.ts';
 import { journalQueue } from '../journal/records.ts';
@@ -23,7 +24,7 @@ export class RecoveryPoint {
   askControllers = (): void => undefined;
   readonly #replication: Replication;
   readonly #seen = new WeakSet<SiteReport>();
-  /** The other site's clock is at least so far ahead of the monotonic one here. */
+  /** The other site's clock is at least this far ahead of the monotonic clock here. */
   #otherClockMs = Number.POSITIVE_INFINITY;
   #mark = { ms: Number.NEGATIVE_INFINITY, logEnd: 0 };
   #electedMs = Number.NEGATIVE_INFINITY;

@@ -1,7 +1,7 @@
 /**
  * Which of two sites writes the log of a group (ADR 65). All functions are pure.
  *
- * The controllers of a site elect in one generation of epochs. The standby's is one above the primary's,
+ * The controllers of a site elect in one generation of epochs. The standby's generation is one higher,
  * and has no record yet. The site with the lower generation may write, once it has the other's log:
  *
  *                            east        west
@@ -26,9 +26,9 @@ export interface OwnSite extends Log {
 
 /** The other groups of this site. */
 export interface OtherGroups {
-  /** The highest one, also of groups that are down. */
+  /** The highest generation, including groups that are down. */
   readonly generation: number;
-  /** Of the elected brokers that answer and have a log. */
+  /** The statuses of the elected brokers that answer and have a log. */
   readonly statuses: readonly SiteStatus[];
 }
 
@@ -99,8 +99,8 @@ export function decideStart(
 }
 
 /**
- * The generation in which a promoted group writes. One that has never met the other site still has the
- * generation of its log, or the first one, and the other site may write in that too.
+ * The generation in which a promoted group writes. A group that has never met the other site still has
+ * its log's generation, or the first generation, in which the other site may write too.
  */
 export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined): number {
   const present = generationOf(own.epoch);
@@ -108,7 +108,7 @@ export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined
   return Math.max(present, generationOf(own.logEpoch) + 1, others?.generation ?? 0);
 }
 
-/** Senders never wait for the standby. But after all brokers were down, it may be the primary. */
+/** Senders never wait for the standby. But after all brokers were down, it may have been promoted. */
 function decideAlone(own: OwnSite, problem: keyof typeof PROBLEMS): Decision {
   return own.isActive || own.pairing === 'none' ? { action: 'serve' } : wait(problem);
 }

@@ -54,7 +54,7 @@ export function siteHandlers(parts: SiteParts): GroupHandlers {
   };
 }
 
-/** Resolves when this site has stopped writing for good. The other one then takes over by itself. */
+/** Resolves when this site has stopped writing for good. The other site then takes over by itself. */
 async function switchOver(parts: SiteParts, generation: number): Promise<void> {
   const { admission, replication } = parts;
   const { core, journal, role, runtime, store } = replication;
@@ -70,10 +70,10 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
   site.request = { minEpoch: 0, isPromotion: false };
   admission.beginHandOver();
   try {
-    // Senders get their answers first: a former master refuses those that still wait.
+    // Senders get their answers first: a former master refuses senders that still wait.
     journal().flush();
     const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
-    // The election ends the link, and a new one for the rest would take eight round trips.
+    // The election ends the link, and a new link for the rest of the log would take eight round trips.
     const heldEnd = store.appendedEnd;
     const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
     await site.waitUntil(ANSWERS_MS, isCopied);
@@ -91,13 +91,13 @@ function findObstacles({ other: { contact }, report }: Site): string[] {
   return contact ? findSwitchObstacles(report, contact.report) : ['the other site does not answer'];
 }
 
-/** Resolves when enough brokers have a record of this site, so that no election undoes it. */
+/** Resolves when enough brokers have a record of this site, so no election undoes the promotion. */
 async function promote(parts: SiteParts, generation: number): Promise<void> {
   const { replication } = parts;
   const { core, journal, role } = replication;
   const site = requireElected(parts, 'promote this site', generation);
   if (!role.isMaster) await site.promote();
-  // With an incomplete copy, it first looks for a replica that has more.
+  // With an incomplete copy, the broker first looks for a replica that has more.
   if (core.isFeeding && !core.isAtStandby) return;
   if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
   journal().appendEmpty();

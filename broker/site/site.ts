@@ -52,7 +52,7 @@ export class Site {
   readonly #replication: Replication;
   readonly #stream: LogStream;
   readonly #warning: SampledWarning;
-  /** Each has its own connections. A cluster with one site has none. */
+  /** Each client has its own connections. A cluster with one site has no clients here. */
   readonly #clients: Partial<Record<'reports' | 'requests' | 'log', RemotingClient>> = {};
   /** The last generation in which this process has been, or has followed, a serving master. */
   #activeGeneration: number | undefined;
@@ -89,7 +89,7 @@ export class Site {
     };
   }
 
-  /** A standby stays one without its options: only a person promotes it. */
+  /** A standby stays a standby even without its options: only a person promotes it. */
   get isUsed(): boolean {
     const { config, epochs, state } = this.#replication;
     if (config.siteName !== '') return true;
@@ -106,7 +106,7 @@ export class Site {
     return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
   }
 
-  /** How a broker that is not the primary's master reaches it, at either site. */
+  /** How a broker at either site reaches the primary's master, unless it is that master. */
   get pathToPrimary() {
     const { follower, role } = this.#replication;
     const address = role.isStandby ? this.other.contact?.address : follower.master;
@@ -290,7 +290,7 @@ export class Site {
     return decideStart({ brokerName, epoch }, this.#neighbours?.last);
   }
 
-  /** The other site then serves again, and as a master its broker brings the others back in sync. */
+  /** The other site then serves again, and as master its broker brings its replicas back in sync. */
   #cancelIfBlocked(decision: Decision | undefined): Decision | undefined {
     const { clock, log } = this.#replication.runtime;
     const nowMs = clock.monotonicMs();
@@ -305,7 +305,7 @@ export class Site {
     return this.surroundings?.neighbours;
   }
 
-  /** What holds whatever this broker's own log has. */
+  /** Draws the conclusions that do not depend on this broker's own log. */
   #learnFrom(peer: SiteReport): void {
     this.recoveryPoint.note(peer);
     const { epoch } = this.#replication.core;
@@ -349,7 +349,7 @@ export class Site {
 
   #copyFrom(contact: Contact | undefined): void {
     const { core, follower, ownId } = this.#replication;
-    // Controllers take a log with a later epoch than theirs for a sign that they are outdated.
+    // Controllers treat a log with a later epoch than their own as a sign that they are outdated.
     const { address, report } = contact ?? {};
     if (report && report.logEpoch > core.epoch) this.#wantedEpoch = report.logEpoch + 1;
     const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';

@@ -41,7 +41,7 @@ export function withStandbyRefusals<H extends Partial<Handlers<Table>>>(
   return { ...handlers, ...Object.fromEntries(checked) };
 }
 
-/** Clients before Java's version 5 take any refusal for "no offset", and begin at an end of the queue. */
+/** Java clients before version 5 treat any refusal as "no offset", and begin at an end of the queue. */
 function mayMisread({ command, name }: Refused): boolean {
   if (name !== 'QUERY_CONSUMER_OFFSET') return false;
   return command.language !== JAVA || /^V[34]/.test(versionName(command.version));

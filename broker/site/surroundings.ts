@@ -60,7 +60,7 @@ interface SurroundingParts extends NeighbourParts {
   readonly version: string | undefined;
   /** With authentication, these include groups that are down. */
   readonly knownGroups: () => readonly string[];
-  /** `fields` has changed. */
+  /** Called when `fields` has changed. */
   readonly onFields: (fields: SiteFields) => void;
 }
 
@@ -76,7 +76,7 @@ export class Surroundings {
   #askedMs = Number.NEGATIVE_INFINITY;
   #known: KnownSite | undefined;
   #learnt: Contact | undefined;
-  /** Whether this site had all recent topics of the other one when that last answered. */
+  /** Whether this site had all recent topics of the other site when that site last answered. */
   #isCurrent = false;
   #registered = '';
 
@@ -105,7 +105,7 @@ export class Surroundings {
     };
   }
 
-  /** Each completes "the standby …" or "the primary …". */
+  /** Each text completes the sentence "the standby …" or "the primary …". */
   get obstacles(): string[] {
     const { nameServers, replication, site, users } = this.#parts;
     const { elections, isListed, role } = replication;
@@ -152,7 +152,7 @@ export class Surroundings {
     };
   }
 
-  /** Also if that is only likely: this site serves nobody, and a standby refuses clients. */
+  /** Also true if that is only likely: this site serves nobody, and a standby refuses clients. */
   get #isServedThere(): boolean {
     const { core, epochs, role } = this.#parts.replication;
     const { contact, wasAsked } = this.#parts.site.other;

@@ -1,10 +1,10 @@
 /**
- * Forwards messages that reach a physical queue after its logical queue has moved to another one,
- * because their delay or their transaction ended late. Consumers may have moved on too, so each
- * such message is sent to the newest part again.
+ * Forwards messages that reach a physical queue after its logical queue has moved on, because their
+ * delay or their transaction ended late. Consumers may have moved on too, so each such message is sent
+ * to the newest part again.
  *
- * Progress is stored like the offset of a group, and saved as rarely: after a crash some messages
- * are sent twice. They are sent one by one, because there are few.
+ * Progress is stored like the offset of a group, and saved as rarely: after a crash some messages are
+ * sent twice. They are sent one by one, because there are few.
  */
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import {
@@ -47,7 +47,7 @@ export interface LateMessagesParts {
 /** A group of the system: tools do not show it. */
 const GROUP = 'CID_RMQ_SYS_LATE_MESSAGES';
 const SCAN_MS = 1000;
-/** What made the message wait, and what each broker adds itself. */
+/** The properties that made the message wait, and the properties that each broker adds itself. */
 const DROPPED = [
   ...DELAY_PROPERTIES,
   PROPERTY.TRANSACTION,

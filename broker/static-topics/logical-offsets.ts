@@ -1,4 +1,4 @@
-/** Offsets of a logical queue, found by asking for those of its parts. */
+/** Offsets of a logical queue, found by asking for the offsets of its parts. */
 import {
   type LogicalQueue,
   logicalOffset,
@@ -28,7 +28,7 @@ export async function maxOffset(queue: LogicalQueue, physical: PhysicalQueues): 
   return logicalOffset(part, await physical.maxOffset(part));
 }
 
-/** A group reads the parts in their order, so its offset is in the newest part that has one. */
+/** A group reads the parts in their order, so its offset is in the newest part that has an offset. */
 export async function committedOffset(
   queue: LogicalQueue,
   physical: PhysicalQueues,

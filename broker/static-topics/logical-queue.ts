@@ -1,10 +1,10 @@
 /**
- * A logical queue of a static topic: physical queues, its *parts*, one after another, on one broker
- * or several. Only the last part takes messages. The others are kept until their messages expire.
+ * A logical queue of a static topic: physical queues, its *parts*, one after another, on one broker or
+ * several. Only the last part takes messages. The other parts are kept until their messages expire.
  *
  * Each part holds the offsets from its `logicOffset` on. mqadmin leaves a gap before a new part,
- * because the old one may still get messages while the queue moves. Until it has chosen the first
- * offset of the new part, that is -1: the part takes messages, but nobody reads them yet.
+ * because the old part may still get messages while the queue moves. Until mqadmin has chosen the new
+ * part's first offset, that offset is -1: the part takes messages, but nobody reads them yet.
  *
  * Invariant: only the last of several parts may be without a first offset (`mapping-rules.ts`).
  */
@@ -29,7 +29,7 @@ function findLedQueue(
   return parts.some(hasOffsets) && parts.at(-1)?.bname === bname ? parts : undefined;
 }
 
-/** Throws a `Failure` if another broker takes the messages of the queue, or none. */
+/** Throws a `Failure` unless this broker takes the messages of the queue. */
 export function requireLedQueue(mapping: TopicQueueMappingDetail, queueId: number): LogicalQueue {
   const queue = findLedQueue(mapping, queueId);
   if (queue !== undefined) return queue;

@@ -62,7 +62,7 @@ export function logicalOffsetHandlers(parts: LogicalOffsetParts): OffsetHandlers
 
   return {
     QUERY_CONSUMER_OFFSET: wrap('QUERY_CONSUMER_OFFSET', async (queue, { header }, asked) => {
-      // A queue that has never moved is like one of an ordinary topic.
+      // A queue that has never moved is like a queue of an ordinary topic.
       if (queue.length === 1 && newestPart(queue).logicOffset === 0) {
         const { consumerGroup, setZeroIfNotFound } = header;
         const fields = { consumerGroup, setZeroIfNotFound };

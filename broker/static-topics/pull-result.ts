@@ -1,6 +1,6 @@
 /**
- * What an answer of a physical queue to a pull means for a reader of the logical queue. It goes from
- * one part to the next where the first ends.
+ * What a physical queue's answer to a pull means for a reader of the logical queue. At the end of one
+ * part, the reader goes on to the next part.
  */
 import { responseCodes } from '../../protocol/mod.ts';
 import {
@@ -22,7 +22,7 @@ export interface PullResult {
 
 const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, PULL_RETRY_IMMEDIATELY, SUCCESS } = responseCodes;
 
-/** `offset` was asked for, and `pulled` answered, in terms of the physical queue of `part`. */
+/** `offset` is the request and `pulled` is the answer, both in offsets of the physical queue of `part`. */
 export function logicalResult(
   queue: LogicalQueue,
   part: QueuePart,

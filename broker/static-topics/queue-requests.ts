@@ -1,6 +1,6 @@
 /**
- * The parts of logical queues as their brokers describe them: this one by its own handlers, others
- * by the same requests. `lo=false` says that a request is about a physical queue.
+ * The parts of logical queues as their brokers describe them. This broker answers by its own handlers,
+ * and other brokers get the same requests. `lo=false` says that a request is about a physical queue.
  */
 import {
   brokerRequests,
@@ -86,7 +86,7 @@ export class QueueRequests implements PhysicalQueues {
     return (await this.askForAnswer(part, name, fields)).header as ResponseHeader<Table, N>;
   }
 
-  /** The same with the remark, which says that a commit was not taken. */
+  /** Like `ask`, but also returns the remark, which says whether a commit was refused. */
   async askForAnswer<N extends OffsetName>(
     { bname, queueId }: QueuePart,
     name: N,

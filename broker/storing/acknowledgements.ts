@@ -137,7 +137,7 @@ export class Acknowledgements {
     return this.#tail - this.#head > this.#mask;
   }
 
-  /** Adds a copy of `stored`. Its record must end after those of all earlier entries. */
+  /** Adds a copy of `stored`. Its record must end after the records of all earlier entries. */
   push(stored: Stored, nowMs: number): void {
     const slot = this.#tail & this.#mask;
     const numbers = 4 * slot;
@@ -186,7 +186,7 @@ export class Acknowledgements {
     for (let entry = first; entry < end; entry++) {
       const sinceMs = this.#cameMs(entry);
       times.add(1, sinceMs, nowMs);
-      // Which of them were special is no longer known; there are few.
+      // Which entries were special is no longer known; there are few.
       if (entry >= end - plain) onAnswered(responseCodes.SUCCESS, false, nowMs - sinceMs, 1);
     }
   }
@@ -195,7 +195,7 @@ export class Acknowledgements {
     return this.#numbers[4 * (entry & this.#mask) + 3] ?? 0;
   }
 
-  /** Refuses every send whose record was lost: those at or after `logOffset`. */
+  /** Refuses every send whose record was lost, that is, at or after `logOffset`. */
   refuse(logOffset: number, remark: string): void {
     // Lost records are always the newest ones. The entries before them stay in order.
     let kept = this.#tail;

@@ -5,13 +5,13 @@ import type { Clock } from '../../runtime/mod.ts';
 /** How long sends wait for replicas, or for the end of a hand-over, before they are refused. */
 const HOLD_MS = 1000;
 /**
- * How long the replicas of a new master may need to connect on a busy machine. Until then every
- * send waits before it is refused, not only those of the first second.
+ * How long the replicas of a new master may need to connect on a busy machine. Until then every send
+ * waits before it is refused, not only the sends of the first second.
  */
 const ELECTED_MS = 10_000;
 /**
- * Within this time after a hand-over, connections to the address of the group are closed. Their
- * clients then try the new master; after a refusal they would try this one again.
+ * Within this time after a hand-over, connections to the address of the group are closed. Their clients
+ * then try the new master; after a refusal they would try this broker again.
  */
 const HANDED_OVER_MS = 250;
 
@@ -69,7 +69,7 @@ export class Admission {
     this.isOpen = true;
   }
 
-  /** Throws while this master waits for its slaves. Its log may yet be replaced by theirs. */
+  /** Throws while this master waits for its slaves. Its log may yet be replaced by a slave's log. */
   requireOnline(): void {
     if (!this.#awaitsSlaves) return;
     throw new Failure('ServiceNotAvailable', `Cannot store the message: ${AWAITS_SLAVES}`);
@@ -108,7 +108,7 @@ export class Admission {
     if (lacks === undefined) this.#endHold();
     else if (this.#lacksReplicas === undefined) this.#beginHold();
     this.#lacksReplicas = lacks;
-    // `require` opens it again.
+    // `require` sets it to true again.
     this.isOpen = false;
   }
 

@@ -1,10 +1,10 @@
 /**
  * The last step of every send, from the fast and the slow path: appends the message to the log and
- * answers the sender when it is stored safely.
+ * answers the sender when the message is stored safely.
  *
- * At the end of a turn, all appended messages are written at once, and then the answers are
- * created. Senders that wait for the disk or for slaves are kept in a separate ring, so that the
- * others do not wait for them.
+ * At the end of a turn, all appended messages are written at once, and then the answers are created.
+ * Senders that wait for the disk or for slaves are kept in a separate ring, so that other senders do
+ * not wait for them.
  */
 
 import { type Command, Failure, skipPlainWords, ViewCache } from '../../protocol/mod.ts';
@@ -143,9 +143,8 @@ export class Intake {
   }
 
   /**
-   * Call this before a client's send. After a stall, one turn may bring more sends than fit into
-   * the ring. Refusing them would cost more than storing them, so the waiting ones are answered
-   * now.
+   * Call this before a client's send. After a stall, one turn may bring more sends than fit into the
+   * ring. Refusing them would cost more than storing them, so the waiting sends are answered now.
    */
   makeRoom(): void {
     if (!this.#written.isFull) return;
@@ -198,7 +197,7 @@ export class Intake {
   rollBack(from: LogOffset): void {
     const { writtenEnd, appendedEnd } = this.#log;
     assert(from >= writtenEnd, 'a batch of which nothing is written');
-    // After a failed write the log has already dropped it.
+    // After a failed write, the log has already dropped that part.
     if (from < appendedEnd) this.#log.rollBack(from);
     this.spans?.forgetFrom(from);
   }

@@ -2,8 +2,8 @@
  * Loads the message that a request names by its log offset, from a cold disk or from tiered storage.
  *
  * Access rules depend on the topic of that message, and their check cannot wait. So the check leaves
- * out a message that is not loaded, and is made again here, in the same step as the request's work.
- * A stranger fails the first check, and so makes the broker load nothing.
+ * out a message that is not loaded, and is repeated here, in the same step as the request's work. An
+ * unknown user fails the first check, and so cannot make the broker load anything.
  */
 import { type Command, Failure } from '../../protocol/mod.ts';
 import type { ServerConnection, ServerParts } from '../../remoting/mod.ts';
@@ -25,7 +25,7 @@ interface Naming {
 /** `tiered` is undefined if the store has the message, or if there is none. */
 type Work<T> = (tiered: Buffer | undefined) => T | Promise<T>;
 
-/** The message for a client. One that is being repaired must not be taken for a missing one. */
+/** The message for a client. A message that is being repaired must not be reported as missing. */
 export function findMessage(store: RecordStore, logOffset: number): Buffer | undefined {
   const record = store.findServedRecord(logOffset);
   if (record === 'damaged') throw beingRepaired(logOffset);
@@ -82,7 +82,7 @@ export class NamedMessages {
       : undefined;
   }
 
-  /** Never rejects: the work meets an error of the disk again. */
+  /** Never rejects: after an error of the disk, the work hits the same error again. */
   #loadCold(logOffset: number): Promise<unknown> | undefined {
     const { store } = this.#parts;
     const found = store.whenLoaded(() => store.findServedRecord(logOffset));

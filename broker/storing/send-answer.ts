@@ -16,7 +16,7 @@ import {
   type WireFields,
 } from '../../protocol/mod.ts';
 
-/** Longest unique key in an answer encoded here; others use the general encoder. */
+/** Longest unique key in an answer encoded here; longer keys use the general encoder. */
 export const KEY_BYTES_MAX = 64;
 /**
  * Upper limit of an answer's size with one id and without its recall handle, including the bytes
@@ -51,7 +51,7 @@ export class SendAnswer {
     Buffer.from(`,"serializeTypeCurrentRPC":"JSON","version":${VERSION}}`),
   );
   readonly #binaryStart: Piece;
-  /** Between the log offsets of two ids. */
+  /** The bytes between the log offsets of two ids. */
   readonly #nextId: Piece;
   readonly #binaryQueue = new Piece(binaryField('queueId', ''));
   readonly #binaryOffset = new Piece(binaryField('queueOffset', ''));
@@ -223,7 +223,7 @@ function tracedPieces(host: string, { region, traceOn }: Tracing): TracedPieces 
 export interface Sent {
   opaque: number;
   queueId: number;
-  /** For a batch, that of its first message. */
+  /** For a batch, the queue offset of its first message. */
   queueOffset: number;
   logOffset: number;
   /** The log offsets of all messages of a batch; undefined for a single message. */

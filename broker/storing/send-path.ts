@@ -13,7 +13,7 @@ interface Hooks {
   /** What is appended here is written in this turn. */
   readonly beforeWrite: (() => void)[];
   readonly afterWrite: (() => void)[];
-  /** Senders whose messages are safe have their answers, but these are not sent yet. */
+  /** Senders whose messages are safe have their answers prepared, but not sent yet. */
   readonly afterRelease: (() => void)[];
   /** The answers are sent, and the queues have the confirmed messages. */
   readonly afterCommit: ((turn: EndingTurn) => void)[];
@@ -71,7 +71,7 @@ export class SendPath {
     for (const hook of this.#hooks.atEnd) hook(safeEnd);
   }
 
-  /** Written messages are answered in the same turn. A sync ends between turns and needs a new one. */
+  /** Written messages are answered in the same turn. A sync ends between turns and needs a new turn. */
   #watchSyncs(): void {
     const { schedule, store } = this.#parts;
     if (store.flushedEnd === this.#flushedEnd) return;

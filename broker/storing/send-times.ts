@@ -5,7 +5,7 @@
  * Bound: two tables of 40 KB. All messages that came in one turn are added at once.
  */
 const MINUTE_MS = 60_000;
-/** Longer times count as this one. */
+/** Longer times count as this time. */
 const TIME_MS_MAX = 10_000;
 
 export class SendTimes {
@@ -24,7 +24,7 @@ export class SendTimes {
     this.#current[slot] = (this.#current[slot] ?? 0) + messages;
   }
 
-  /** Number of messages of the last full minute by their milliseconds; the last one is for more. */
+  /** Messages of the last full minute by their milliseconds; the last entry includes longer times. */
   lastMinute(nowMs: number): Uint32Array {
     if (nowMs >= this.#endMs) this.#turnOver(nowMs);
     return this.#last;

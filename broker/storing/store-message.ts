@@ -31,10 +31,10 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
-/** While several tenants are active. It is more than their requests add in an average turn. */
+/** The limit while several tenants are active. It is more than their requests add in an average turn. */
 const SHARED_COPIES = 16;
 
-/** The most copies in this turn: few while connections wait, because a turn accepts only one. */
+/** The most copies in this turn: few while connections wait, because a turn accepts one connection. */
 export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'>): number {
   if (intake.mustTurnBeShort) return 4;
   return intake.isShared ? SHARED_COPIES : COPIES_PER_TURN.messages;
@@ -108,8 +108,8 @@ export function storeMessage(intake: Intake, message: WholeMessage, batchCount =
 export const RECORD_BYTES_MAX = 256;
 
 /**
- * Stores all messages or none; if the log fails, it loses them together. So the result that the
- * intake reports for the last one applies to all.
+ * Stores all messages or none; if the log fails, it loses them together. So the result that the intake
+ * reports for the last message applies to all.
  */
 export function storeTogether(intake: Intake, messages: readonly WholeMessage[]): AppendStatus {
   let bytes = 0;

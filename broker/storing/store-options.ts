@@ -85,7 +85,7 @@ export function storeOptions(
   };
 }
 
-/** For looks at a store that is not opened. */
+/** For inspecting a store without opening it. */
 export function offlineStoreOptions(config: BrokerConfig): StoreOptions {
   return storeOptions(config, { address: Buffer.alloc(4), port: 0 }, 0);
 }
@@ -136,7 +136,7 @@ function readLimits(config: BrokerConfig, memoryBytes: number): StoreOptions['re
   };
 }
 
-/** Whether another broker has every acknowledged message of this one. */
+/** Whether another broker has every acknowledged message of this broker. */
 function isNeverOnlyCopy(config: BrokerConfig): boolean {
   if (config.enableDLegerCommitLog) return peersOf(config).length > 1;
   if (config.enableControllerMode) {

@@ -7,7 +7,7 @@ import type { Runtime } from '../../runtime/mod.ts';
 import { ownerOf } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
-/** Puts the names from the store in place of those that are not in `given`, and returns `config`. */
+/** Replaces the names that are not in `given` by the names from the store, and returns `config`. */
 export function withStoredNames(
   { disk, log }: Pick<Runtime, 'disk' | 'log'>,
   config: BrokerConfig,

@@ -1,6 +1,7 @@
 /**
  * The rules for changes of a tenant's users. The guard keeps these users inside their tenant anyway.
- * Refusing a rule here tells its author, and keeps the user inside on a broker that knows no tenants.
+ * Refusing a rule here informs its author, and also confines the user on a broker that knows no
+ * tenants.
  */
 import { whyOutside } from '../../access/mod.ts';
 import { DEFAULT_USERS_MAX, type StoredUser, type TenantInfo } from '../../protocol/bodies/mod.ts';

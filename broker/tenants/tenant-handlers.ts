@@ -63,7 +63,7 @@ export function tenantHandlers(
           refuse('save the tenant', 'it needs authenticationEnabled and authorizationEnabled');
         }
         const settings = changed(tenants, subject, tenantChange.decode(body));
-        // The next owner of a prefix has not agreed to these.
+        // The next owner of a prefix has not agreed to these grants.
         for (const grant of tenants.all.get(subject)?.given ?? []) {
           if (!ownsName(settings, grant.topic)) tenants.put(grantKeyOf(grant), {}, nowMs);
         }

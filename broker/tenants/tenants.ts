@@ -1,6 +1,6 @@
 /**
  * The tenants of the cluster and the grants between them. They are stored and shared with the users
- * (ADR 59). Each tenant and each grant has a version, and the higher one wins.
+ * (ADR 59). Each tenant and each grant has a version, and the higher version wins.
  */
 import { indexOwners } from '../../access/mod.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { UsersTable } from '../metadata/users-table.ts';
 
-/** Of users, and of tenants and grants. A group that has missed a dropped one brings that entry back. */
+/** For users, and for tenants and grants. A group that missed a dropped deletion revives that entry. */
 const DELETIONS_MAX = 10_000;
 export const GRANTS_MAX = { ofOwner: 500, inAll: 10_000 };
 /** For each owner and receiver, as many as can end at once. Proxies get these names with each user. */
@@ -24,7 +24,7 @@ interface Index {
 
 export class Tenants {
   readonly table: UsersTable<TenantEntry>;
-  /** Grows with each change, so that others can cache what they have derived. */
+  /** Grows with each change, so that other parts can cache what they have derived. */
   changes = 0;
   #built: Index | undefined;
 
@@ -46,7 +46,7 @@ export class Tenants {
     return this.#index.findOwner(name);
   }
 
-  /** Without a value, deletes the entry. Without a time, no other group takes the change. */
+  /** Without a value, deletes the entry. Without a time, no other broker group copies the change. */
   put(key: string, value: Omit<TenantEntry, 'version'>, nowMs: number | undefined): void {
     const before = this.table.entries.get(key)?.version ?? 0;
     const version = nowMs === undefined ? 0 : Math.max(Math.floor(nowMs), before + 1);
@@ -66,8 +66,8 @@ export class Tenants {
   }
 
   /**
-   * The keys of the deletions above the limit. They are the oldest of the tenant that has the most, so
-   * no tenant can push out those of another.
+   * The keys of the deletions above the limit. They are the oldest deletions of the tenant that has the
+   * most, so no tenant can push out another tenant's deletions.
    */
   findSurplus(versions: ReadonlyMap<string, number>): string[] {
     if (versions.size <= DELETIONS_MAX) return [];

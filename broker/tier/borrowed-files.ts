@@ -1,6 +1,7 @@
 /**
- * A restored or copied store has the catalog of another cluster, which may remove those objects. So
- * the master copies them into its own folder, unchanged and checked. Until then they are read where they are.
+ * A restored or copied store has the catalog of another cluster, and that cluster may remove the
+ * objects. So the master checks them and copies them into its own folder. Until then they are read
+ * where they are.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';

@@ -2,7 +2,8 @@
  * The files of the log that are in the bucket: a table of the journal, and `gantry-tier.json`.
  *
  * A file may leave the disk once its entry is settled: in a part of this broker's log that is on disk
- * and confirmed. An entry from `gantry-tier.json` is not, until a snapshot of the journal names it.
+ * and confirmed. An entry from `gantry-tier.json` is unsettled until a snapshot of the journal names
+ * it.
  */
 import type { TierCatalogTable, TieredFile } from '../../protocol/bodies/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
@@ -38,7 +39,7 @@ export class TierCatalog {
     return (this.#files ??= [...this.#entries.values()].sort((a, b) => a.start - b.start));
   }
 
-  /** Those that readers may need. */
+  /** The files that readers may need. */
   get filesInUse(): readonly TieredFile[] {
     return (this.#filesInUse ??= this.files.filter(isInUse));
   }

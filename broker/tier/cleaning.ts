@@ -90,7 +90,7 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   return errors;
 }
 
-/** Chooses those of a file's packs that have messages. `last` knows which topic has a name now. */
+/** Chooses the packs of a file that still have messages. `last` knows which topic has a name now. */
 function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFile | undefined) {
   const byKey = new Map(
     Array.from(cutoffs(), ([name, cutoffMs]) => [topicKey(name), { name, cutoffMs }]),
@@ -134,7 +134,7 @@ async function removeUnused(
     const own = `${folder}${name.attempt}/`;
     if (own === uploads.folder || catalog.files.some((one) => one.folder === own)) return undefined;
     const other = files.findLast(({ start }) => start <= name.start);
-    // Another attempt was given up, or belongs to a log that was lost.
+    // Objects of another attempt were given up, or belong to a log that was lost.
     return other && (isOff || name.start < other.end) ? other.uploadedMs : undefined;
   };
   for await (const page of bucket.list(folder)) {

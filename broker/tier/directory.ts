@@ -22,7 +22,7 @@ export interface Run extends Range {
 export interface QueueRow extends Range {
   /** No message of this topic has a lower log offset. It changes when the topic is created again. */
   readonly bornAt: number;
-  /** The log offset of its last message. */
+  /** The log offset of the queue's last message. */
   readonly lastAt: number;
   readonly end: number;
   readonly lastMs: number;
@@ -50,11 +50,11 @@ const TOPIC_KEY_BYTES = 12;
 const KEY_BYTES = TOPIC_KEY_BYTES + 4;
 const ROW_BYTES = KEY_BYTES + ROW.length * NUMBER_BYTES;
 const PAGE_ROWS = PAGE_BYTES / ROW_BYTES;
-/** So many queues of a topic share a page. */
+/** This many queues of a topic share a page. */
 const NEIGHBOURS = 16;
 const UNUSED_KEY = '00'.repeat(KEY_BYTES);
 
-/** False if the row is that of a deleted topic. `latest` is a later row of the same queue. */
+/** False if the row belongs to a deleted topic. `latest` is a later row of the same queue. */
 export function isSameTopic(row: QueueRow, latest: QueueRow | undefined): boolean {
   return latest !== undefined && row.lastAt >= latest.bornAt;
 }
@@ -93,7 +93,7 @@ export function decodeRuns(bytes: Buffer): Run[] {
   return Array.from({ length }, (_, index) => readNumbers(RUN, bytes, index * RUN_BYTES));
 }
 
-/** The keys of each page, for a number of pages with which none is too full. */
+/** The keys of each page, with enough pages that none is too full. */
 export function layOutTable(keys: readonly string[]): string[][] {
   for (let length = Math.ceil((1.5 * keys.length + 1) / PAGE_ROWS); ; ) {
     const pages = Array.from({ length }, (): string[] => []);

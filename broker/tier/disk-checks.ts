@@ -6,7 +6,7 @@
 import type { Clock } from '../../runtime/mod.ts';
 import type { LogStore, RetentionStore } from '../../store/mod.ts';
 
-/** Of the disk. The reserve usually has eight times as much. */
+/** A share of the disk. The reserve usually is eight times as large. */
 const UNCHECKED_SHARE = 0.01;
 
 export function checkDiskAsLogGrows(clock: Clock, store: LogStore & RetentionStore): void {

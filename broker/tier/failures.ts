@@ -1,10 +1,10 @@
-/** Counts and logs the failures of tiered storage, and keeps the reason of those that have not passed. */
+/** Counts and logs the failures of tiered storage, and keeps the reasons of failures that still last. */
 import { BucketError } from '../../bucket/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 
-/** Nobody may repeat a failed read, so its reason is shown for this time. */
+/** A failed read may never be repeated, so its reason is shown only for this time. */
 const READ_SHOWN_MS = 60_000;
 const EXPECTED = [BucketError, DiskError, StoreError, Failure];
 

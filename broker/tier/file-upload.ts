@@ -24,12 +24,12 @@ import { BlockFile, blocksInMemory, RecordSorter, viewed } from './record-sorter
 
 /** A run is the least that a reader fetches. Only a single record may be larger. */
 const RUN_BYTES_MAX = 256 * 1024;
-/** An upload has at least one read of the log, which is this large. The disk may have no room for it. */
+/** An upload has at least one read of the log, of this size. The disk may have no room to sort it. */
 const IN_MEMORY_BYTES = 8 * 1024 * 1024;
 
 export interface FileUploadParts extends PackParts {
   readonly log: Pick<LogFiles, 'readRecords'>;
-  /** Empty, and a little larger than the uploaded part of the log afterwards. */
+  /** An empty file. It will grow a little larger than the uploaded part of the log. */
   readonly temporary: OpenFile;
   /** The retention time of a topic; undefined if it is not tiered. */
   readonly keptMsOf: (topic: string) => number | undefined;
@@ -53,7 +53,7 @@ interface SortedQueue {
   end: number;
   lastMs: number;
   bytes: number;
-  /** Their positions count from the queue's first record. */
+  /** The positions of the runs count from the queue's first record. */
   readonly runs: { -readonly [Name in keyof Run]: Run[Name] }[];
   position: number;
   placedBytes: number;

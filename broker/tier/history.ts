@@ -44,13 +44,13 @@ export interface Wanted {
   readonly key: string;
   readonly offset: number;
   readonly fromMs: number;
-  /** The start of a file that has earlier messages, and perhaps this one. */
+  /** The start of a file that has earlier messages, and perhaps the wanted message. */
   readonly near?: number | undefined;
 }
 
 export interface FoundRuns {
   readonly file: TieredFile;
-  /** They lie side by side, and the first has the wanted message. */
+  /** The runs lie side by side, and the first run has the wanted message. */
   readonly runs: readonly [Run, ...Run[]];
 }
 
@@ -64,7 +64,7 @@ export class History {
     this.#parts = parts;
   }
 
-  /** A file whose directory is unusable fails only the searches that it may have the answer to. */
+  /** A file with an unusable directory fails only the searches whose answer it may have. */
   async findRuns(files: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
     try {
       return await this.#findRuns(files, wanted);
@@ -80,7 +80,7 @@ export class History {
     }
   }
 
-  /** Whether the file may have wanted messages before those that a search without it has found. */
+  /** Whether the file may have wanted messages before the messages that were found without it. */
   async #mayHide(
     file: TieredFile,
     found: FoundRuns | undefined,

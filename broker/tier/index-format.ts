@@ -21,7 +21,7 @@ export const ENTRY_BYTES = 4 * WORD_BYTES;
 /** The position of a record whose topic was deleted before the upload. */
 export const NOWHERE = 0xffff_ffff;
 const KINDS = Object.keys(KIND).length;
-/** Each kind has a slot for so much of the log. */
+/** Each kind has one slot for this much of the log. */
 const LOG_BYTES_A_SLOT = 256 * 1024;
 
 export interface IndexEntry {
@@ -34,7 +34,7 @@ export interface IndexEntry {
 
 export type Indexed = Pick<TieredFile, 'indexSlots'>;
 
-/** For each kind. */
+/** The number of slots for each kind. */
 export function countSlots(logBytes: number): number {
   return Math.ceil(logBytes / LOG_BYTES_A_SLOT);
 }

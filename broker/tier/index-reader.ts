@@ -19,13 +19,13 @@ import { isStored } from './tiered-file.ts';
 /** A popular key may have millions of entries, so a slot is read in chunks. */
 const CHUNK_BYTES = 256 * 1024;
 const CACHED_RECORD_BYTES_MAX = 64 * 1024;
-/** The first round asks two files, and each further one four times as many, up to this number. */
+/** The first round asks two files, and each further round four times as many, up to this number. */
 const FILES_AT_ONCE_MAX = 32;
 
 export interface Chunk {
   readonly file: TieredFile;
   readonly range: Range;
-  /** Those with the wanted hash, in the order of the log. */
+  /** The entries with the wanted hash, in the order of the log. */
   readonly entries: readonly IndexEntry[];
 }
 

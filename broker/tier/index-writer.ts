@@ -32,7 +32,7 @@ export class IndexWriter {
   readonly #properties = new PropertyList();
   readonly #entry = viewed(Buffer.alloc(ENTRY_BYTES));
   #sorter: RecordSorter | undefined;
-  /** Of the entries that were counted. */
+  /** The size of the entries that were counted. */
   bytes = 0;
 
   constructor(file: Indexed & { readonly start: number }) {
@@ -53,7 +53,7 @@ export class IndexWriter {
     return starts;
   }
 
-  /** `position` has no meaning while it counts. Throws `DiskError`. */
+  /** `position` has no meaning in the counting pass. Throws `DiskError`. */
   add(record: ScannedRecord, seed: number, position: number): void {
     const { buffer, size, storeTimestamp } = record;
     const [scan, at] = [this.#scan, record.logOffset - this.#file.start];

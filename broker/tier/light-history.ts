@@ -1,9 +1,10 @@
 /**
- * Finds the tiered messages of a light queue. There are too many such queues for the directories, so it
- * goes back through the indexes of the files, from the queue's last message to the wanted one.
+ * Finds the tiered messages of a light queue. There are too many such queues for the directories, so
+ * the search goes back through the indexes of the files, from the queue's last message to the wanted
+ * message.
  *
- * On that way the offsets fall. Where they do not, an earlier queue had the same name, and the way ends.
- * Methods reject like `History`.
+ * On that way the offsets fall. Where they do not, an earlier queue had the same name, and the search
+ * ends. Methods reject like `History`.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { decodeRecord } from '../../protocol/mod.ts';
@@ -16,16 +17,16 @@ const RECORDS_AT_ONCE = 16;
 const PART_RECORDS_MAX = 128;
 const PART_BYTES = 256 * 1024;
 
-/** A light queue while the log begins at the same offset. */
+/** The tiered past of a light queue. Valid while the log begins at the same offset. */
 export interface LightPast {
   readonly name: string;
-  /** Its first offset in the log. */
+  /** The queue's first offset in the log. */
   readonly end: number;
-  /** The files that may have its earlier messages. */
+  /** The files that may have the queue's earlier messages. */
   readonly files: readonly TieredFile[];
 }
 
-/** A chunk of an index with `count` messages of the queue, as its last entries of that name. */
+/** A chunk of an index. Its last `count` entries with the queue's name are messages of the queue. */
 export interface Mark {
   readonly file: TieredFile;
   readonly range: Range;
@@ -87,7 +88,7 @@ export class LightHistory {
         offset,
         record: await this.#search.readServed(mark.file, position),
       });
-      // The first record tells whether they are large.
+      // The first record tells whether the records are large.
       const some = places.splice(0, end === from ? 1 : RECORDS_AT_ONCE);
       for (const { offset, record } of await Promise.all(some.map(read))) {
         if (record !== undefined) records.push({ offset, record });

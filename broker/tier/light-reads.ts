@@ -12,7 +12,7 @@ import type { LightHistory, LightPart, LightPast, Mark } from './light-history.t
 import { Turns } from './turns.ts';
 
 const LOADS_MAX = 32;
-/** So many groups can read one queue at different offsets. */
+/** This many groups can read one queue at different offsets. */
 const PARTS_A_QUEUE = 4;
 /** The memory of a queue, a mark or a record, without the bytes of the record. */
 const OVERHEAD_BYTES = 256;
@@ -23,7 +23,7 @@ export interface LightReadsParts {
   readonly store: LogStore;
   readonly history: LightHistory;
   readonly cacheBytes: number;
-  /** Throws a `BucketError` while this broker may not know all of them. */
+  /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   readonly cutoffMsOf: (name: string) => number;
   /** Wakes the readers that wait for the queue. */
@@ -37,7 +37,7 @@ type Waiting = (() => void)[];
 interface QueueState extends Omit<LightPast, 'files'> {
   readonly logStart: number;
   readonly lastStoreMs: number;
-  /** They cover the offsets from `from` on. */
+  /** The marks cover the offsets from `from` on. */
   known: { readonly from: number; readonly marks: readonly Mark[] };
   parts: readonly LightPart[];
   bytes: number;
@@ -57,7 +57,7 @@ export class LightReads {
     this.#parts = parts;
   }
 
-  /** For an offset below the queue's `minOffset`. Undefined: its messages are being loaded. */
+  /** For an offset below the queue's `minOffset`. Returns undefined while the messages are loaded. */
   find(queue: LightQueue, offset: number): LightPart | undefined {
     const state = this.#stateOf(queue);
     const part = findPart(state, offset);
@@ -66,7 +66,7 @@ export class LightReads {
     return part;
   }
 
-  /** False if waiting would not help `find`. Otherwise it calls `done`, also after a failure. */
+  /** Returns false if waiting would not help `find`. Otherwise calls `done`, also after a failure. */
   loads(queue: LightQueue, offset: number, done: () => void): boolean {
     return this.#loadIfMissing(this.#stateOf(queue), offset)?.push(done) !== undefined;
   }
@@ -122,7 +122,7 @@ export class LightReads {
       await this.#turns.run(() => this.#load(state, offset));
     } catch (error) {
       this.#parts.onFailure(error);
-      // The files of its marks may have moved or expired.
+      // The files of the queue's marks may have moved or expired.
       state.known = { from: state.end, marks: [] };
       state.loads.set(offset, undefined);
       wake();

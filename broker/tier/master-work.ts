@@ -29,7 +29,7 @@ export interface MasterWorkParts {
   readonly history: History;
   readonly retention: TierRetention;
   readonly failures: TierFailures;
-  /** Of the group in the bucket. */
+  /** The folder of the group in the bucket. */
   readonly folder: string;
   readonly epoch: () => number;
   readonly oldestBackupMs: () => number;

@@ -131,7 +131,7 @@ export function nameOf({ folder }: Stream, pack: number): string {
   return `${folder}${pack}`;
 }
 
-/** The last part of the folder. It stays when the objects are copied to another cluster. */
+/** The last part of the folder's name. It stays the same when objects are copied to another cluster. */
 export function attemptOf({ folder }: Pick<Stream, 'folder'>): string {
   return folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1, -1);
 }

@@ -8,7 +8,7 @@ import type { History } from './history.ts';
 
 interface PastEndsParts {
   readonly history: Pick<History, 'readTable'>;
-  /** Throws a `BucketError` while this broker may not know all of them. */
+  /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   readonly onFailure: (error: unknown) => void;
 }
@@ -21,14 +21,14 @@ export class PastEnds {
     this.#parts = parts;
   }
 
-  /** Begins to load, unless it has. Without `logOffset` it frees the table. */
+  /** Begins to load the table, unless that has begun already. Without `logOffset`, frees the table. */
   prepare(logOffset?: number): void {
     if (this.#table?.logOffset === logOffset) return;
     this.#table = logOffset === undefined ? undefined : { logOffset };
     if (this.#table !== undefined) void this.#load(this.#table);
   }
 
-  /** It may be too low by the messages of one file. Undefined until `prepare` has succeeded. */
+  /** The end may be too low by the messages of one file. Undefined until `prepare` has succeeded. */
   find(topic: string, queueId: number): number | undefined {
     const rows = this.#table?.rows;
     return rows && (rows.get(queueKey(topicKey(topic), queueId))?.end ?? 0);

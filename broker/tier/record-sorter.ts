@@ -18,12 +18,12 @@ const SHORT_BYTES = 256;
 
 interface Section extends ViewedBuffer {
   used: number;
-  /** Of the records that begin in this section. */
+  /** The size of the records that begin in this section. */
   bytes: number;
   readonly blocks: Range[];
 }
 
-/** Several sorters may share them. */
+/** Several sorters may share the blocks. */
 export type Blocks = Pick<BlockFile, 'append' | 'read'>;
 
 /** For a small sort, which then works on a full disk too. */

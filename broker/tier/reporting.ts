@@ -5,7 +5,7 @@ import type { BrokerMeter } from '../metrics.ts';
 type Counts = Readonly<Record<string, number>>;
 
 export interface TierState {
-  /** Those that have objects. */
+  /** The files that have objects. */
   readonly files: number;
   readonly borrowedFiles: number;
   readonly storedBytes: number;
@@ -18,7 +18,7 @@ export interface TierState {
   readonly transferredBytes: Counts;
   readonly lookups: Readonly<Record<'hits' | 'misses', number>>;
   readonly failures: number;
-  /** The reason of a failure that has not passed. */
+  /** The reason of a failure that still lasts. */
   readonly failure: string | undefined;
 }
 

@@ -61,14 +61,14 @@ export class TierRetention {
     return keptMs === undefined ? undefined : this.cutoffMs(keptMs);
   }
 
-  /** A lite topic has the time of its parent, and other light queues have the usual one. */
+  /** A lite topic has the time of its parent, and other light queues have the usual time. */
   readonly lightCutoffMs = (name: string): number => {
     const parent = splitLiteQueue(name)?.[0];
     if (parent === undefined) return this.cutoffMs(this.usualKeptMs);
     return this.findCutoffMs(parent) ?? Number.POSITIVE_INFINITY;
   };
 
-  /** Of all tiered topics. */
+  /** The retention times of all tiered topics. */
   listKeptMs(): Map<string, number> {
     const { store, topics } = this.#parts;
     const all = new Map<string, number>();

@@ -1,4 +1,4 @@
-/** The one bucket of uploads and readers. It counts what it is asked. */
+/** The one bucket that uploads and readers share. It counts its requests. */
 import type { Bucket } from '../../bucket/mod.ts';
 import { Turns } from './turns.ts';
 
@@ -26,7 +26,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     }));
   }
 
-  /** Adds what a job on a thread has asked of a bucket of its own. */
+  /** Adds the counts of a job that has used its own bucket on another thread. */
   count({ bytes, requests }: Counts): void {
     for (const verb of ['read', 'write'] as const) {
       this.requests[verb] += requests[verb];

@@ -25,7 +25,7 @@ export function allPacks(file: TieredFile): number[] {
   return packsOf(file, { position: 0, bytes: endOf(file) });
 }
 
-/** The last pack of the records is shorter than the others, and so is the last of all. */
+/** The last pack of the records is shorter than other packs, and so is the very last pack. */
 export function countPages(file: TieredFile, pack: number): number {
   const position = pack * file.packPages * PAGE_BYTES;
   const end = position < file.indexAt ? file.recordBytes : endOf(file);
@@ -36,7 +36,7 @@ export function objectBytes(file: TieredFile, pack: number): number {
   return countPages(file, pack) * storedPageBytes(file.keyId !== NO_KEY);
 }
 
-/** Since when no reader needs the pack; undefined while one may. */
+/** Since when no reader needs the pack; undefined while a reader may need it. */
 export function unusedSince({ unused }: TieredFile, pack: number): number | undefined {
   return unused.find(({ end, first }) => first <= pack && pack < end)?.sinceMs;
 }
@@ -45,13 +45,13 @@ export function isStored(file: TieredFile, range: Range): boolean {
   return packsOf(file, range).every((pack) => unusedSince(file, pack) === undefined);
 }
 
-/** False if no reader needs even its directory. */
+/** False if no reader needs even the file's directory. */
 export function isInUse(file: TieredFile): boolean {
   const lastPack = Math.floor((endOf(file) - 1) / (file.packPages * PAGE_BYTES));
   return unusedSince(file, lastPack) === undefined;
 }
 
-/** `packs` are in ascending order. The result is `file` if all of them are unused already. */
+/** `packs` are in ascending order. Returns `file` itself if all these packs are unused already. */
 export function withUnused(
   file: TieredFile,
   packs: readonly number[],

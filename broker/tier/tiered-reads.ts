@@ -1,10 +1,9 @@
 /**
- * Loads tiered messages for the readers of the store, which ask again when the messages are there.
- * A failed load is never taken for missing messages: readers wait, and the load is repeated.
+ * Loads tiered messages for the readers of the store, which ask again when the messages are there. A
+ * failed load is never taken for missing messages: readers wait, and the load is repeated.
  *
- * A reader that goes on gets the next parts in advance, and each is larger than the one before.
- * When the cache is full, the least recently used part leaves it. The loads that run take at most as
- * much memory again.
+ * A reader that goes on gets the next parts in advance, each larger than the last. When the cache is
+ * full, the least recently used part leaves it. Running loads take at most as much memory as the cache.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -22,12 +21,12 @@ import { Turns } from './turns.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
-/** Loaded side by side. With the part in use and the one before, they fill a reader's share of the cache. */
+/** Loaded side by side. With the part in use and the previous part, they fill a reader's cache share. */
 const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
 const RETRY_MS = 300;
-/** Searches for the start of a queue must not delay readers. Others begin when they are asked for again. */
+/** Searches for a queue's start must not delay readers. Further searches begin when asked for again. */
 const SEARCHES_MAX = 4;
 /** After this time, a queue without tiered messages is searched again. */
 const EMPTY_MS = 60_000;
@@ -36,7 +35,7 @@ export interface TieredReadsParts {
   readonly clock: Clock;
   readonly history: History;
   readonly cacheBytes: number;
-  /** Throws a `BucketError` while this broker may not know all of them. */
+  /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   readonly cutoffMs: (keptMs: number) => number;
   /** Wakes the readers that wait for the queue. */
@@ -50,14 +49,14 @@ interface Extent {
   readonly from: number;
   readonly end: number;
   readonly bytes: number;
-  /** The start of their file. */
+  /** The start of the file with these messages. */
   readonly near?: number;
 }
 
 interface Part extends Extent {
   readonly records: Buffer;
   readonly runs: readonly Run[];
-  /** Where the last read has begun. The next one mostly begins a few records later. */
+  /** Where the last read has begun. The next read usually begins a few records later. */
   last?: { readonly offset: number; readonly skippedBytes: number };
 }
 
@@ -66,7 +65,7 @@ type Waiting = (() => void)[];
 interface QueueState {
   readonly queue: ConsumeQueue;
   readonly key: string;
-  /** Another one after the topic was created again. */
+  /** Changes when the topic is created again. */
   readonly id: number;
   readonly keptMs: number;
   readonly parts: Set<Part>;
@@ -74,7 +73,7 @@ interface QueueState {
   readonly loads: Map<number, Waiting | undefined>;
   /** What the loads are fetching, once they have found it. */
   readonly coming: Set<Extent>;
-  /** No message before this offset is left. It may have moved when `startMs` has expired. */
+  /** No message before this offset is left. The start may have moved when `startMs` has expired. */
   start: number;
   startMs: number;
   isSearched: boolean;
@@ -240,7 +239,7 @@ export class TieredReads {
     return skipRecords(await history.read(found.file, run), 0, fromMs).first ?? run.end;
   }
 
-  /** A reader that moves has its messages in the cache, so mostly only those that stand still cost requests. */
+  /** A moving reader has its messages in the cache, so mostly only idle readers cost requests. */
   #timeOf(state: QueueState, offset: number): number | undefined | Promise<void> {
     const fromMs = this.#parts.cutoffMs(state.keptMs);
     const part = findPart(state, offset);

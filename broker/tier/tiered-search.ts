@@ -32,7 +32,7 @@ export interface TieredSearchParts {
   readonly clock: Clock;
   readonly history: History;
   readonly store: QueueStore;
-  /** Throws a `BucketError` while this broker may not know all of them. */
+  /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   /** Undefined if the topic is not tiered, or was deleted. */
   readonly findCutoffMs: (topic: string) => number | undefined;
@@ -43,16 +43,16 @@ export interface TieredQuery extends KeyQuery {
   readonly before: number;
   /** Whether `key` is a tag. */
   readonly isTag: boolean;
-  /** Whether `key` is a unique key. The files of the time in it are searched first. */
+  /** Whether `key` is a unique key. The files from the time in that key are searched first. */
   readonly isUnique: boolean;
-  /** It finds no more when the records have this size. */
+  /** The search ends when the records have this size. */
   readonly bytesMax: number;
 }
 
 export interface TieredHits {
   /** The newest first. */
   readonly records: Buffer[];
-  /** The time ran out: there may be older ones. */
+  /** The time ran out: there may be older messages. */
   readonly isCut: boolean;
 }
 
@@ -82,7 +82,7 @@ export class TieredSearch {
     });
   }
 
-  /** Messages whose key has the same hash may be among them, but only those of the topic. */
+  /** The hits may include messages whose key has the same hash, but only from the same topic. */
   find(query: TieredQuery): Promise<TieredHits> {
     const cutoffMs = this.#parts.findCutoffMs(query.topic) ?? Number.POSITIVE_INFINITY;
     const beginMs = Math.max(query.beginMs, cutoffMs);

@@ -27,7 +27,7 @@ export class TieredTimes {
   readonly #onFailure: (error: unknown) => void;
   /** The least recently used comes first. */
   readonly #known = new Map<string, number | undefined>();
-  /** Those that wait or run. */
+  /** The searches that wait or run. */
   readonly #searches = new Map<string, Search>();
   /** The oldest comes first. */
   readonly #waiting: Search[] = [];
@@ -38,7 +38,7 @@ export class TieredTimes {
     this.#onFailure = onFailure;
   }
 
-  /** See `TopicTier.timeOf`. A message from before `fromMs` has expired, so the next one is searched. */
+  /** See `TopicTier.timeOf`. A message from before `fromMs` has expired, so the next message counts. */
   timeOf(name: string, fromMs: number, find: FindTime): number | undefined | Promise<void> {
     const timeMs = this.#known.get(name);
     if (this.#known.delete(name) && (timeMs ?? fromMs) >= fromMs) {

@@ -37,7 +37,7 @@ import { TieredSearch } from './tiered-search.ts';
 import { type RunUpload, runUpload } from './upload-job.ts';
 import { Uploads } from './uploads.ts';
 
-/** Of the cache. */
+/** The share of the cache for light queues. */
 const LIGHT_SHARE = 0.125;
 const NO_BUCKET =
   'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty. Set it, or give the files up with tierRetentionHours=0';
@@ -211,12 +211,12 @@ export class Tiering {
     for (const topic of topics.all()) topic.applyAttributes();
   }
 
-  /** Only a settled entry frees a full disk, so the journal may use the reserve until there is none. */
+  /** Only a settled entry frees a full disk, so the journal may use the reserve until all are settled. */
   #settle(): number {
     const { catalog, store } = this.#parts;
     const end = catalog.findSettledEnd();
     store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
-    // Before the first file is uploaded, no delivery could free it.
+    // Before the first file is uploaded, no delivery could free that file.
     store.retention.keepWaitingMessages(end > store.minOffset);
     return Math.min(end, catalog.findIncomplete(store.minOffset)?.start ?? end);
   }

@@ -1,11 +1,11 @@
 /**
- * Limits the cost of the tasks that run at once; one task may always run. The others wait in their
- * order, and their callers bound their number.
+ * Limits the cost of the tasks that run at once; one task may always run. Other tasks wait in order,
+ * and their callers limit how many wait.
  */
 export class Turns {
   readonly #costMax: number;
   readonly #waiting: { readonly cost: number; readonly go: () => void }[] = [];
-  /** Of the tasks that run. */
+  /** The cost of the tasks that run. */
   #cost = 0;
 
   constructor(costMax: number) {

@@ -4,9 +4,9 @@
  * A file that is incomplete in the bucket is marked in the catalog, and stays on the disks until it is
  * uploaded again. Its entry is then replaced.
  *
- * Other damage fails the attempt. If it is still there after ten minutes, the next attempt goes around it: it
- * continues an earlier table than the last one, or leaves out records of the log. A disk with room waits
- * longer for records of which a replica may have a copy.
+ * Other damage fails the attempt. If the damage is still there after ten minutes, the next attempt
+ * avoids it: the attempt continues an earlier table than the last, or leaves out records of the log. If
+ * the disk has room, the broker waits longer for records of which a replica may have a copy.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -24,11 +24,11 @@ export interface UploadDamageParts {
   readonly store: LogStore;
   readonly catalog: TierCatalog;
   readonly bucket: Pick<Bucket, 'list'>;
-  /** Of the group in the bucket. */
+  /** The folder of the group in the bucket. */
   readonly folder: string;
 }
 
-/** In the part of the log that begins at `start`. */
+/** Damage in the part of the log that begins at `start`. */
 interface Damage {
   readonly start: number;
   readonly sinceMs: number;
@@ -46,7 +46,7 @@ export class UploadDamage {
     this.#parts = parts;
   }
 
-  /** What the upload from `start` on must go around. */
+  /** The damage that the upload from `start` on must avoid. */
   at(start: number): Readonly<Pick<Damage, 'lost' | 'skipsTable'>> | undefined {
     return this.#damage?.start === start ? this.#damage : undefined;
   }
@@ -123,7 +123,7 @@ export class UploadDamage {
     this.#parts.runtime.log.error(text, { end: start });
   }
 
-  /** Notes that damage has failed the upload from `start` on. Undefined unless that has lasted. */
+  /** Notes that damage has failed the upload from `start` on. Undefined unless the damage has lasted. */
   #findLasting(start: number): Damage | undefined {
     const nowMs = this.#parts.runtime.clock.monotonicMs();
     if (this.#damage?.start !== start) {

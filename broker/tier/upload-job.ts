@@ -15,7 +15,7 @@ const NO_BYTES = Buffer.alloc(0);
 
 export interface UploadJob {
   readonly plan: Omit<UploadPlan, 'before'>;
-  /** The files whose table the new one may continue, the best first. */
+  /** The files whose table the new file may continue, the best first. */
   readonly earlier: readonly TieredFile[];
   /** Where each queue ends after the first of these files. Empty unless there are several. */
   readonly queueEnds: ReadonlyMap<string, number>;
@@ -28,9 +28,9 @@ export interface UploadJob {
   readonly temporaryPath: string;
   /** Has only the tiered topics. */
   readonly keptMs: ReadonlyMap<string, number>;
-  /** Of the key that encrypts. */
+  /** The id of the key that encrypts. */
   readonly keyId: string;
-  /** Of that key and those of the earlier files, by their ids. */
+  /** The secrets of that key and of the keys of the earlier files, by their ids. */
   readonly secrets: ReadonlyMap<string, Uint8Array | undefined>;
 }
 

@@ -31,7 +31,7 @@ const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
 /** Uploads give way to clients until files have waited this long, or take this share of the free room. */
 const PATIENCE_MS = 120_000;
 const WAITING_SHARE = 0.25;
-/** If none of these is usable, the bucket is the wrong one. */
+/** If none of this many tables is usable, the bucket is the wrong one. */
 const TABLES_TRIED = 4;
 
 type LogRange = Pick<TieredFile, 'start' | 'end'>;
@@ -45,13 +45,13 @@ export interface UploadsParts {
   readonly retention: TierRetention;
   readonly bucket: Pick<SharedBucket, 'count' | 'list' | 'remove'>;
   readonly run: RunUpload;
-  /** Of the group in the bucket. */
+  /** The folder of the group in the bucket. */
   readonly folder: string;
   readonly epoch: () => number;
 }
 
 export class Uploads {
-  /** Of the running upload. */
+  /** The key of the running upload. */
   keyId: string | undefined;
   folder: string | undefined;
   readonly damage: UploadDamage;
@@ -74,7 +74,7 @@ export class Uploads {
     return { start, end: start - (start % fileBytes) + fileBytes };
   }
 
-  /** A crash leaves it behind, and this broker may never be the master again. */
+  /** A crash leaves the file behind, and this broker may never be the master again. */
   removeTemporaryFile(): Promise<void> {
     return this.#parts.runtime.disk.remove(this.#temporaryPath);
   }
@@ -104,7 +104,7 @@ export class Uploads {
     return catalog.findIncomplete(store.minOffset) ?? this.next;
   }
 
-  /** Files have been waiting since `sinceMs`. A timer calls it, so it must not throw for the disk. */
+  /** Files have been waiting since `sinceMs`. A timer calls this, so it must not throw a `DiskError`. */
   #isUrgent(sinceMs: number): boolean {
     const { config, runtime, store } = this.#parts;
     let freeBytes = 0;

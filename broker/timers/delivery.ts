@@ -46,13 +46,13 @@ export interface DeliveryParts {
   };
 }
 
-/** `later`: it cannot be stored now. `damaged`: the timer log names something else. */
+/** `later`: the message cannot be stored now. `damaged`: the timer log names something else. */
 export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'later' | 'damaged';
 
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 
-/** With a cold message, so many of the next ones are loaded. */
+/** When a message is cold, this many of the next messages are loaded too. */
 const MESSAGES_AHEAD = 128;
 
 type Slot = Pick<OpenSlot, 'due' | 'startMs' | 'isRecalled'>;
@@ -84,7 +84,7 @@ export class Delivery {
     return record && readOrPostpone(this.#reading, record, this.#reader.properties)?.recalls;
   };
 
-  /** The next master would meet a bug too, so it only postpones the message. */
+  /** The next master would hit the same bug, so a bug only postpones the message. */
   deliver(logOffset: number, slot: Slot): Outcome {
     try {
       return this.#deliverAt(logOffset, slot);

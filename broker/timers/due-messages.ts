@@ -1,6 +1,7 @@
 /**
- * Messages of the open slot, the one that is due first at the front. Two numbers each, and at most
- * `capacity` of them, so that a slot with millions of messages takes no more memory than others.
+ * Messages of the open slot, with the first due message at the front. Each takes two numbers. There are
+ * at most `capacity` messages, so a slot with millions of messages takes no more memory than other
+ * slots.
  */
 export class DueMessages {
   readonly #capacity: number;
@@ -62,7 +63,7 @@ export class DueMessages {
     this.#put(at, dueMs, logOffset);
   }
 
-  /** The log offsets of the first `count` messages, which stay. */
+  /** The log offsets of the first `count` messages. They are not removed. */
   listFirst(count: number): number[] {
     const first: [dueMs: number, logOffset: number][] = [];
     for (; first.length < count && this.#count > 0; this.removeFirst()) {

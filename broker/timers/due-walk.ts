@@ -70,7 +70,7 @@ export class DueWalk {
       this.#internalErrors.attempt('a timed message', () =>
         readTimed(record, properties, this.#precisionMs),
       );
-    // It must not count as delivered: the master may be able to read it.
+    // The message must not count as delivered: the master may be able to read it.
     if (timed === undefined) return true;
     const isRecalled =
       timed.recalls !== undefined || this.#slot.isRecalled(timed.topic, properties);

@@ -38,7 +38,7 @@ export class OpenSlot {
     return this.startMs + this.#parts.precisionMs;
   }
 
-  /** Whether all its messages are delivered; more may arrive. */
+  /** Whether all messages of the slot are delivered; more may arrive. */
   get isEmpty(): boolean {
     return this.#unread === NONE && this.due.count === 0;
   }
@@ -84,7 +84,7 @@ export class OpenSlot {
     return true;
   }
 
-  /** The time up to which messages are delivered, if all read messages due before `nowMs` are. */
+  /** The time up to which messages are delivered, once all read messages due before `nowMs` are done. */
   deliveredUntil(nowMs: number): number {
     return Math.min(this.#unread === NONE ? nowMs : this.#untilMs, this.due.firstMs - 1);
   }

@@ -8,7 +8,7 @@ import { PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
 const HOUR_MS = 3_600_000;
-/** RocketMQ's number. */
+/** The same number as in RocketMQ. */
 const ROLL_SLOTS = 172_800;
 
 export type RollConfig = Pick<
@@ -45,7 +45,7 @@ export function rollMsOf(properties: PropertyLookup, precisionMs: number): numbe
   return fitRollMs(Number(properties.get(PROPERTY.TIMER_ROLL_MS)) || Infinity, precisionMs);
 }
 
-/** An even number of slots, because a message may wait for half of it. */
+/** An even number of slots, because a message may wait for half of this time. */
 function fitRollMs(wantedMs: number, precisionMs: number): number {
   const pairs = Math.floor(Math.max(wantedMs, HOUR_MS) / (2 * precisionMs));
   return Math.min(2 * pairs, ROLL_SLOTS) * precisionMs;

@@ -26,7 +26,7 @@ export interface SlotDeliveryParts {
   readonly precisionMs: number;
   /** Called with the reason if the timer log is damaged. */
   readonly onDamage: (reason: string) => void;
-  /** Whether damage or a loss was found: then `begin` is called before the next `deliver`. */
+  /** Whether damage or a loss was found. If so, `begin` is called before the next `deliver`. */
   readonly isInterrupted: () => boolean;
 }
 
@@ -44,7 +44,7 @@ export class SlotDelivery {
   /** The log up to here must be on the wheel before more is delivered. */
   #neededEnd: number | undefined;
   #mustCatchUp = true;
-  /** When all messages that were due were delivered. */
+  /** When all due messages had last been delivered. */
   #deliveredMs = 0;
   /** End of the last delivered copy in the log. */
   copiedEnd = 0;
@@ -91,7 +91,7 @@ export class SlotDelivery {
     }
   }
 
-  /** Delivers some of what is due. Returns the time until something else is. */
+  /** Delivers some of the due messages. Returns the time until more are due. */
   deliver(): number {
     const { clock, onDamage, store } = this.#parts;
     const nowMs = clock.wallMs();
@@ -154,12 +154,12 @@ export class SlotDelivery {
     return true;
   }
 
-  /** Returns false if it cannot be stored now. */
+  /** Returns false if the message cannot be stored now. */
   #deliverFirst(): boolean {
     const { delivery, onDamage, store } = this.#parts;
     const { due } = this.#slot;
     const { firstMs, firstOffset } = due;
-    // Remove it first: during the append the log may report a loss, after which all begins again.
+    // Remove the message first: the append may report a loss, after which everything begins again.
     due.removeFirst();
     const outcome = delivery.deliver(firstOffset, this.#slot);
     if (outcome === 'damaged') onDamage('the timer log does not fit to the log');
@@ -178,9 +178,8 @@ export class SlotDelivery {
   }
 
   /**
-   * Whether everything that was stored before the first of these calls is on the wheel. A recall
-   * before the start of a slot has been acknowledged, so it must be on the wheel before the slot
-   * opens.
+   * Whether everything that was stored before the first call in a row is on the wheel. A recall before
+   * the start of a slot has been acknowledged, so it must be on the wheel before the slot opens.
    */
   #hasCaughtUp(): boolean {
     const { index, store } = this.#parts;

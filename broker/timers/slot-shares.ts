@@ -1,8 +1,8 @@
 /**
- * Bounds the timers that one tenant has in a slot. Slots are delivered in order, so a crowded one would
- * delay the timers of all tenants. Further messages of that tenant get the next slot with room.
+ * Bounds the timers that one tenant has in a slot. Slots are delivered in order, so a crowded slot
+ * would delay the timers of all tenants. Further messages of that tenant get the next slot with room.
  *
- * Bound: `SLOTS_MAX` counts for a tenant, of which the oldest is dropped. They are not stored.
+ * Bound: `SLOTS_MAX` counts for a tenant, of which the oldest is dropped. The counts are not stored.
  */
 import type { BrokerConfig } from '../config.ts';
 
@@ -29,7 +29,7 @@ export class SlotShares {
     this.#tenants = tenants;
   }
 
-  /** Returns the start of the slot for a message that asks for the one at `outMs`. */
+  /** Returns the start of the slot for a message that asks for the slot at `outMs`. */
   take(topic: string, outMs: number): number {
     const { tenantTimersPerSecond, timerPrecisionMs } = this.#config;
     const isShared = this.#tenants.all.size > 1 && tenantTimersPerSecond > 0;

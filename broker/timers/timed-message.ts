@@ -1,9 +1,9 @@
 /**
  * When a message is due, and in which slot of the timer wheel it waits.
  *
- * A slot is the time from its start to the next one, without its start and with its end. RocketMQ
- * stores the start as TIMER_OUT_MS and delivers at the end. We compute the exact time again from the
- * properties that the sender has set, and deliver then.
+ * A slot is a span of time that excludes its start and includes its end. RocketMQ stores the start as
+ * TIMER_OUT_MS and delivers at the end. We compute the exact time again from the properties that the
+ * sender has set, and deliver then.
  */
 
 import {
@@ -21,16 +21,16 @@ import { rollMsOf } from './rolling.ts';
 export const POSTPONED_MS = 3_600_000;
 
 export interface TimedMessage {
-  /** The start of the slot that its time is in. */
+  /** The start of the slot that the message's time is in. */
   readonly outMs: number;
   readonly dueMs: number;
-  /** The start of the slot in which it was stored. */
+  /** The start of the slot in which the message was stored. */
   readonly storedMs: number;
-  /** The longest wait before it is stored again. */
+  /** The longest wait before the message is stored again. */
   readonly rollMs: number;
   /** Set if this message is a recall: the `recallKey` of the recalled message. */
   readonly recalls: string | undefined;
-  /** Whether it repeats another recall, for a release of RocketMQ that reads only this form. */
+  /** Whether this repeats another recall, for a release of RocketMQ that reads only this form. */
   readonly isRepeated: boolean;
   readonly topic: string;
   readonly bornMs: number;
@@ -67,7 +67,7 @@ export function outOf(dueMs: number, precisionMs: number): number {
   return Math.ceil(dueMs / precisionMs) * precisionMs - precisionMs;
 }
 
-/** Undefined if the record is no message with a delivery time. */
+/** Returns undefined if the record is not a message with a delivery time. */
 export function readTimed(
   record: DecodedRecord,
   properties: PropertyLookup,
@@ -76,11 +76,11 @@ export function readTimed(
   const topic = properties.get(PROPERTY.REAL_TOPIC);
   const statedMs = parseOut(properties.get(PROPERTY.TIMER_OUT_MS) ?? 'none');
   if (topic === undefined || !Number.isSafeInteger(statedMs) || statedMs < 0) return undefined;
-  // It may have been stored with another precision.
+  // The message may have been stored with another precision.
   const outMs = Math.floor(statedMs / precisionMs) * precisionMs;
   const { storeTimestamp } = record;
   const endMs = outMs + precisionMs;
-  // A message that was stored again has its delay counted from the first time, which is lost.
+  // If a message was stored again, its delay counts from the first store time, which is lost.
   const askedMs = requestedMs(properties, storeTimestamp);
   const recalled = properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
   return {

@@ -28,7 +28,7 @@ const LATE_CRC_AT = OURS_END + 8;
 const USED_BYTES = LATE_CRC_AT + 4;
 /** Size of the checkpoint for slaves: RocketMQ's numbers and three of ours. */
 const CHECKPOINT_BYTES = JAVA_BYTES + 24;
-/** No sum: those have 32 bits. */
+/** Stands for "no sum". Real sums have 32 bits. */
 const NO_SUM = 2 ** 40;
 
 /**
@@ -40,9 +40,9 @@ export interface Delivered {
   readonly untilMs: number;
   readonly queueOffset: number;
   /**
-   * A message that arrives after its slot waits in the open one, and `queueOffset` stays before it.
-   * After a clock was ahead, all do so, perhaps for days. Those below this offset are delivered if
-   * they are due until `untilMs`. All others still wait.
+   * A message that arrives after its slot waits in the open slot, and `queueOffset` stays before it.
+   * After a clock was ahead, all messages arrive late, perhaps for days. Late messages below this
+   * offset are delivered if they are due by `untilMs`. All other late messages still wait.
    */
   readonly lateEnd: number;
 }
@@ -55,7 +55,7 @@ export interface SafelyDelivered extends Delivered {
 export interface SavedTimers extends Delivered {
   /** End of the timer log. */
   readonly logEnd: number;
-  /** How often it was saved, and when. */
+  /** How often the file was saved, and when. */
   readonly counter: number;
   readonly savedMs: number;
   /** Undefined if RocketMQ wrote the file. Without a sum the wheel does not fit to the timer log. */

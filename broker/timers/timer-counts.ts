@@ -61,7 +61,7 @@ export class TimerCounts {
     this.#change(count, -1);
   }
 
-  /** The arrival of a message was undone: it will arrive again. */
+  /** The arrival of a message was undone: the message will arrive again. */
   rollBack(topicHash: number, change: number): void {
     const count = this.#byHash.get(topicHash);
     if (count !== undefined) this.#change(count, -change);

@@ -89,7 +89,7 @@ export class TimerIndex {
     return this.next >= queue.maxOffset || queue.logOffsetOf(this.next) >= logOffset;
   }
 
-  /** Log offset of the oldest message that waits, or of an older one while it is searched for. */
+  /** Log offset of the oldest waiting message, or of an older message until the search has ended. */
   neededFrom(): number {
     const { delivered, precisionMs, timerLog } = this.#parts;
     const { readMs, untilMs } = delivered();
@@ -229,7 +229,7 @@ export class TimerIndex {
     return true;
   }
 
-  /** False if its slot on the wheel may still have messages of the former turn. */
+  /** False if the message's slot may still have messages from the former turn of the wheel. */
   #hasSlot(timed: TimedMessage): boolean {
     const { delivered, wheel } = this.#parts;
     return slotOf(timed) - delivered().readMs < wheel.spanMs;
@@ -241,7 +241,7 @@ export class TimerIndex {
     const { queueOffset, readMs } = delivered();
     const firstMs = slotOf(timed);
     if (firstMs < readMs && this.next < queueOffset) return undefined;
-    // Its slot may be delivered before it got there.
+    // The message's slot may have been delivered before the message arrived.
     const slotMs = Math.max(firstMs, readMs);
     const flags =
       FLAG.always |

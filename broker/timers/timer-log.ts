@@ -25,7 +25,7 @@ const READ_UNITS = 4096;
 const WINDOW_UNITS = 64;
 const NAME = /^\d{20}$/;
 
-/** RocketMQ accepts `repeats`, and does not look at it. */
+/** RocketMQ accepts the flag `repeats`, and ignores it. */
 export const FLAG = { always: 1, rolls: 2, recalls: 4, repeats: 8 } as const;
 const FLAGS = 15;
 
@@ -33,7 +33,7 @@ export interface Unit {
   readonly previous: number;
   readonly flags: number;
   readonly storedMs: number;
-  /** The slot in which it waits. */
+  /** The slot in which the message waits. */
   readonly slotMs: number;
   readonly logOffset: number;
   readonly size: number;
@@ -53,7 +53,7 @@ export class TimerLog {
   /** Positions of the files, ascending. */
   #starts: number[] = [];
   readonly #staged = Buffer.alloc(STAGED_MAX * UNIT_BYTES);
-  /** The last unit read from a file and those before it: slots are read from the newest unit on. */
+  /** The last unit read from a file, and the units before it: slots are read from the newest unit on. */
   readonly #window = Buffer.alloc(WINDOW_UNITS * UNIT_BYTES);
   #windowSums: Buffer = Buffer.alloc(0);
   #windowStart = 0;
@@ -84,7 +84,7 @@ export class TimerLog {
     return this.#end;
   }
 
-  /** The end of what is not only in memory. */
+  /** The end of the units that are written to files. */
   get writtenEnd(): number {
     return this.#writtenEnd;
   }
@@ -166,7 +166,7 @@ export class TimerLog {
     return position - this.#fileBytes + (this.#unitsPerFile - 1) * UNIT_BYTES;
   }
 
-  /** Removes the units from `end` on. RocketMQ would take what is left of them for valid. */
+  /** Removes the units from `end` on. RocketMQ would treat any remains of them as valid. */
   cut(end: number): void {
     this.#windowEnd = 0;
     if (end >= this.#writtenEnd && end <= this.#end) {

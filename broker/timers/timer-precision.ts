@@ -1,6 +1,6 @@
 /**
- * `gantry-timers`: the `timerPrecisionMs` that the timer files were made with. Slots and progress
- * mean something else with another one, so it may change only while no message waits.
+ * `gantry-timers`: the `timerPrecisionMs` that the timer files were made with. Slots and progress mean
+ * something else with another precision, so it may change only while no message waits.
  *
  * The file has the number twice, so that damage does not look like a change of the option.
  */
@@ -15,7 +15,7 @@ export class TimerPrecision {
   readonly #disk: Disk;
   readonly #path: string;
   readonly #wantedMs: number;
-  /** Undefined if RocketMQ or Gantry 0.1 made the files, or this one is damaged. */
+  /** Undefined if RocketMQ or Gantry 0.1 made the timer files, or if `gantry-timers` is damaged. */
   #savedMs: number | undefined;
   /** Whether the files must be made anew. */
   hasChanged = false;

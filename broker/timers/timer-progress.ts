@@ -16,7 +16,7 @@ export class TimerProgress {
   /** Becomes `settled` when the log is safe up to its end. */
   #settling: SafelyDelivered | undefined;
   #settled: SafelyDelivered;
-  /** On a slave: what the master said last, while something earlier is settling. */
+  /** On a slave: the master's newest progress, while an earlier progress is settling. */
   #adopted: SafelyDelivered | undefined;
 
   constructor(delivered: Delivered) {
@@ -61,15 +61,15 @@ export class TimerProgress {
     this.#adopted = delivered;
   }
 
-  /** The log ends at `logEnd`, and does not get the rest of the former master's. */
+  /** The log ends at `logEnd`, and will not get the rest of the former master's log. */
   forgetAdopted(logEnd: number): void {
     if ((this.#adopted?.logEnd ?? 0) > logEnd) this.#adopted = undefined;
     if ((this.#settling?.logEnd ?? 0) > logEnd) this.#settling = undefined;
   }
 
   /**
-   * The timer topic has lost its messages from `queueEnd` on, and other messages will get these offsets.
-   * That can include settled ones after a promotion. Returns whether it does.
+   * The timer topic has lost its messages from `queueEnd` on, and other messages will get these
+   * offsets. After a promotion, the loss can include settled messages. Returns whether it does.
    */
   forgetMessagesFrom(queueEnd: number): boolean {
     const limited = limitTo(this.#settled, queueEnd);

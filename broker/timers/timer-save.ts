@@ -52,7 +52,7 @@ export class TimerSave {
     return this.#isSaving;
   }
 
-  /** How often it was saved. */
+  /** How often the progress was saved. */
   get counter(): number {
     return this.#counter;
   }

@@ -1,6 +1,6 @@
 /**
- * `gantry-timer-sums/`: for each file of the timer log one with the same name, with an `i32` checksum
- * for each unit. RocketMQ's format has no room for one.
+ * `gantry-timer-sums/`: for each file of the timer log, a file with the same name that has an `i32`
+ * checksum for each unit. RocketMQ's format has no room for a checksum.
  *
  * A unit whose checksum is 0 or missing is not checked: RocketMQ or an earlier version wrote it.
  */
@@ -93,7 +93,7 @@ export function hasSum(units: Buffer, at: number, sums: Buffer): boolean {
   return sum === 0 || sum === hashWords(units, at, UNIT_BYTES);
 }
 
-/** 0 for zeros. Any change of one word of 4 bytes changes it. */
+/** Returns 0 for zeros. Any change of one word of 4 bytes changes the hash. */
 export function hashWords(from: Buffer, at: number, bytes: number): number {
   let sum = 0;
   for (let word = at; word < at + bytes; word += 4) {

@@ -15,7 +15,7 @@ import { outOf, requestedMs, timeRequest } from './timed-message.ts';
 
 /** Where a message waits. */
 export interface TimedDestination extends Destination {
-  /** The start of its slot. The message can be taken back until then. */
+  /** The start of the message's slot. The message can be recalled until then. */
   readonly outMs: number;
 }
 

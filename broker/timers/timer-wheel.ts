@@ -26,7 +26,7 @@ const READ_BYTES = 256 * PAGE_BYTES;
 const PAGES_KEPT = 1024;
 const NO_PAGE = Buffer.alloc(PAGE_BYTES);
 const NONE = -1;
-/** No timer log has a unit here. */
+/** A position at which no timer log has a unit. */
 const NOWHERE = Number.MAX_SAFE_INTEGER;
 
 export class TimerWheel {
@@ -39,7 +39,7 @@ export class TimerWheel {
   /** What the running round still has to write. Such a page is copied before it changes. */
   readonly #taken = new Map<number, Buffer>();
   #sum = 0;
-  /** Of the pages in the file; undefined until it is loaded or cleared. */
+  /** The sums of the pages in the file; undefined until the file is loaded or cleared. */
   #pageSums: Int32Array | undefined;
   /** Whether a read has found a changed page since the last `clear`. */
   isDamaged = false;
@@ -69,7 +69,7 @@ export class TimerWheel {
     return at < 0 ? NONE : readLong(this.#page(slotMs), at + LAST_AT);
   }
 
-  /** Messages in a slot, less those that are taken back. */
+  /** Messages in a slot, minus the recalled messages. */
   countOf(slotMs: number): number {
     const at = this.#find(slotMs);
     return at < 0 ? 0 : this.#page(slotMs).readInt32BE(at + COUNT_AT);
@@ -85,7 +85,7 @@ export class TimerWheel {
     return count;
   }
 
-  /** Adds a unit to a slot. `change`: how many messages more there are now. */
+  /** Adds a unit to a slot. `change` is added to the slot's number of messages. */
   add(slotMs: number, position: number, change: number): void {
     const page = this.#changing(slotMs);
     const at = this.#placeOf(slotMs);
@@ -157,7 +157,8 @@ export class TimerWheel {
 
   /**
    * With `timerWheelSnapshotFlush`, RocketMQ keeps its wheel in files such as `timerwheel.156`, and
-   * starts from the newest one. They would not fit the timer log when it gets the store back.
+   * starts from the newest file. These files would not fit the timer log when RocketMQ gets the store
+   * back.
    */
   #removeSnapshots(): void {
     const folder = this.#path.slice(0, this.#path.lastIndexOf('/'));

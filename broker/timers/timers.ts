@@ -55,11 +55,11 @@ export interface TimerFacts {
 
 /** The messages whose delivery is not certain yet. */
 export interface WaitingMessages {
-  /** Log offsets of those for `topic` that are on the wheel, in parts. */
+  /** Log offsets of the messages for `topic` that are on the wheel, in parts. */
   onWheel(topic: string): Iterable<readonly number[]>;
-  /** All from this offset of the timer topic on. */
+  /** All messages from this offset of the timer topic on are waiting. */
   readonly queueOffset: number;
-  /** The others that were due before this time are delivered. */
+  /** Other messages are delivered if they were due before this time. */
   readonly deliveredMs: number;
 }
 
@@ -92,7 +92,7 @@ export class Timers {
   /** Work that comes before everything else, such as opening the files. */
   #preparation: Generator<void> | undefined;
   #isOpen = false;
-  /** Without the master's progress, a slave would take all delivered messages for late ones. */
+  /** Without the master's progress, a slave would mistake all delivered messages for late messages. */
   #knowsProgress: boolean;
   #isMaster = false;
   #isClosed = false;
@@ -240,7 +240,7 @@ export class Timers {
     };
   }
 
-  /** How many messages are due within each number of seconds, and not within the one before. */
+  /** How many messages are due within each number of seconds, but not within the previous number. */
   waitingWithin(seconds: readonly number[]): number[] {
     const nowMs = this.#slotAt(this.#parts.runtime.clock.wallMs());
     const endOf = (bound = 0): number => this.#slotAt(nowMs + bound * 1000);
@@ -294,7 +294,7 @@ export class Timers {
     else if (this.#isUsed && !this.#isPreparing) this.#prepare();
   }
 
-  /** On a slave: the master has delivered all until this time. Undefined until the wheel has all. */
+  /** On a slave: up to when the master has delivered. Undefined until the wheel has all messages. */
   get deliveredMs(): number | undefined {
     const { adopted, now } = this.#progress;
     const hasAll = this.#isOpen && this.#index.next >= this.#index.queue.maxOffset;
@@ -460,7 +460,7 @@ export class Timers {
     // What is lost or damaged is repaired first.
     if (this.#isPreparing) return 0;
     const { next } = this.#index;
-    // Another slot may be open now, and new messages must not be put into an earlier one.
+    // Another slot may be open now, and new messages must not be put into an earlier slot.
     if (this.#isMaster) this.#delivery.noteProgress();
     const mustWait = this.#isMaster ? this.#delivery.isFull : !this.#knowsProgress;
     const canRead = mustWait || this.#index.follow(ARRIVALS_AT_ONCE, this.#arrived);

@@ -19,10 +19,10 @@ const oneOf = (...choices: string[]): Omit<Attribute, 'isFixed'> => ({
   expected: `one of ${choices.join(', ')}`,
 });
 
-/** Not one of RocketMQ's: whether messages that clients send again are stored once. */
+/** Not in RocketMQ: whether messages that clients send again are stored once. */
 export const IDEMPOTENT = 'message.idempotent';
 
-/** Not one of RocketMQ's, whose `reserve.time` is for tiered storage and removes nothing here. */
+/** Not in RocketMQ. RocketMQ's `reserve.time` is for tiered storage and removes nothing here. */
 const RETENTION = 'retention.hours';
 const HOUR_MS = 3_600_000;
 
@@ -137,7 +137,7 @@ export function findConflict(attributes: Attributes): string | undefined {
   return other && `cleanup.policy=COMPACTION cannot be combined with ${other}`;
 }
 
-/** Why a new topic could not have this attribute, if it could not. */
+/** Why a new topic could not have this attribute; undefined if it could. */
 export function judgeAttribute(name: string, value: string) {
   return {
     isKnown: Object.hasOwn(known, name),

@@ -1,4 +1,4 @@
-/** A new topic must not hide a light queue. RocketMQ's files of both would also have one folder. */
+/** A new topic must not hide a light queue. RocketMQ would also put the files of both in one folder. */
 import { Failure, isLightName, PROPERTY } from '../../protocol/mod.ts';
 
 export function requireNoLightName(config: { readonly enableLmq: boolean }, topic: string): void {

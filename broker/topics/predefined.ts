@@ -47,7 +47,7 @@ export function predefinedTopics(config: BrokerConfig): TopicConfig[] {
   ];
 }
 
-/** All topics that belong to the broker: those above and those that it creates when needed. */
+/** All topics that belong to the broker: the topics above, and the topics that it creates on demand. */
 export function ownTopics(config: BrokerConfig): string[] {
   const predefined = predefinedTopics(config).map(({ topicName }) => topicName);
   return [...new Set([...predefined, ...systemTopics])];

@@ -9,7 +9,7 @@ import type { QueueStore, RetentionStore } from '../../store/mod.ts';
 import { newTopic } from './topic-config.ts';
 import type { Topics } from './topics.ts';
 
-/** These are in no table, so that no client sees them. */
+/** These topics are in no table, so that no client sees them. */
 const UNLISTED = [METADATA_JOURNAL_TOPIC, LIGHT_JOURNAL_TOPIC];
 
 export function restoreTopics(topics: Topics, store: QueueStore & RetentionStore, log: Log): void {

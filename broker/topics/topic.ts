@@ -50,9 +50,7 @@ export class Topic {
   config: TopicConfig;
   /** Whether the fast path may store to the topic: only the queue id must then be checked. */
   isPlain: boolean;
-  /**
-   * The reason why only RocketMQ can read and write its messages; undefined if this version can.
-   */
+  /** The reason why only RocketMQ can read and write the topic's messages; undefined if Gantry can. */
   unsupported: string | undefined;
   #mapping: TopicQueueMappingDetail | undefined;
   /** False until the new topic is on disk; sends to it wait until then. */
@@ -63,18 +61,18 @@ export class Topic {
   /** Whether a message that is sent again is stored once, without its sender asking for it. */
   isIdempotent: boolean;
   quota: Quota | undefined;
-  /** Whether it is the parent of lite topics. */
+  /** Whether this topic is the parent of lite topics. */
   isLite = false;
-  /** Its own retention time. */
+  /** The topic's own retention time. */
   keptMs: number | undefined = undefined;
 
   messagesIn = 0;
   bytesIn = 0;
   /** Histograms of the sizes of messages from clients; undefined before the first message. */
   sizes: HistogramSeries | undefined = undefined;
-  /** Of those with a sharding key. */
+  /** The same for messages with a sharding key. */
   shardedSizes: HistogramSeries | undefined = undefined;
-  /** Of those that have waited for their time in another topic. */
+  /** The same for messages that have waited for their time in another topic. */
   delayedSizes: HistogramSeries | undefined = undefined;
   #stored: StoredTopic | undefined;
   readonly #isJournal: boolean;
@@ -116,7 +114,7 @@ export class Topic {
     return this.#stored;
   }
 
-  /** Sends that wait until the topic is on disk. Later ones must not overtake them. */
+  /** Sends that wait until the topic is on disk. Later sends must not overtake them. */
   get waitingSends(): number {
     return this.#waitingSends;
   }
@@ -135,7 +133,7 @@ export class Topic {
     this.isPlain = this.#isPlain();
   }
 
-  /** For a static topic: where its logical queues are. Clients then give ids and offsets of these. */
+  /** For a static topic: where its logical queues are. Clients then use logical ids and offsets. */
   get mapping(): TopicQueueMappingDetail | undefined {
     return this.#mapping;
   }
@@ -150,7 +148,7 @@ export class Topic {
     return this.config.attributes.get('cleanup.policy') === 'COMPACTION';
   }
 
-  /** No setting opens a journal. */
+  /** No setting gives clients access to a journal. */
   may(permission: number): boolean {
     return !this.#isJournal && (this.config.perm & permission) === permission;
   }

@@ -138,7 +138,7 @@ export class Topics {
     });
   }
 
-  /** Creates or changes the topic, and tells the listeners also if its settings stay the same. */
+  /** Creates or changes the topic, and tells the listeners even if its settings stay the same. */
   announce(config: TopicConfig): void {
     const topic = this.#byName.get(config.topicName);
     if (!this.put(config) && topic !== undefined) changeState(() => this.#moved([topic], []));
@@ -202,8 +202,8 @@ export class Topics {
   }
 
   /**
-   * Makes this table newer than that of every earlier master, so that name servers ignore what such
-   * a master still tells them.
+   * Makes this table newer than the table of every earlier master, so that name servers ignore what
+   * such a master still tells them.
    */
   beginEpoch(masterEpoch: number): void {
     this.#version = { ...nextVersion(this.#version, this.#wallMs()), stateVersion: masterEpoch };

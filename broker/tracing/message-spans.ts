@@ -44,7 +44,7 @@ const HELD_FOR: ReadonlyMap<string, string> = new Map([
 interface OpenSpan extends Omit<Span, 'endMs'> {
   readonly logOffset: number;
   readonly logEnd: number;
-  /** For the disk or for replicas, not only for the write. */
+  /** Whether the sender waits for the disk or for replicas, not only for the write. */
   readonly waits: boolean;
   /** The same moment on both clocks. */
   readonly openedMs: number;
@@ -53,7 +53,7 @@ interface OpenSpan extends Omit<Span, 'endMs'> {
 
 /** Why the broker has copied a message. */
 interface Cause {
-  /** The group that has not consumed it. Absent if the message was delayed, and is due. */
+  /** The group that failed to consume the message. Absent if the message was delayed, and is due. */
   readonly group?: string;
   readonly dueMs?: number;
 }
@@ -136,7 +136,7 @@ export class MessageSpans {
     else while ((this.#open.at(-1)?.logOffset ?? -1) >= from) this.#open.pop();
   }
 
-  /** Lets a handler of sends give a span to those that it refuses. */
+  /** Wraps a handler of sends, so that the sends that it refuses get a span. */
   withRefusals<Request extends { readonly header: SendHeader }, Answer>(
     send: (request: Request) => Answer,
   ): (request: Request) => Answer {
@@ -241,7 +241,7 @@ export class MessageSpans {
     }
   }
 
-  /** `#properties` are those of the message, which is at `index` in its record. */
+  /** `#properties` must hold the properties of the message, which is at `index` in its record. */
   #note(context: TracedRecord['context'], input: Append, output: Appended, index: number): void {
     const properties = this.#properties;
     const storedIn = input.topic?.name ?? '';
@@ -301,7 +301,7 @@ function placeOf({ queueOffset, retries }: TracedRecord): Attributes {
   return { 'gantry.queue_offset': queueOffset, 'gantry.retries': retries };
 }
 
-/** Consumers send a message themselves if they cannot send it back, and ordered ones always do. */
+/** Consumers send a retry themselves if they cannot send a message back. Ordered consumers always do. */
 function purposeOf(topic: string): Pick<Span, 'operation' | 'group'> {
   if (!isDerivedTopic(topic)) return { operation: 'store' };
   const group = topic.slice(topic.indexOf('%', 1) + 1);

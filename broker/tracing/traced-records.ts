@@ -6,7 +6,7 @@
  */
 import type { TracedMessage } from '../../telemetry/mod.ts';
 
-/** At the default limit, the messages of at least half a minute. */
+/** At the default limit, this holds the messages of at least half a minute. */
 const RECORDS_MAX = 32_768;
 
 /** The messages of a batch that is one record have the same log offset. */

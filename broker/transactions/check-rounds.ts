@@ -83,7 +83,7 @@ export class CheckRounds {
     this.#timer = this.#parts.clock.after(ms, () => this.#check());
   }
 
-  /** Asks the producers of transactions that are open for too long, a part of them each time. */
+  /** Asks the producers of transactions that are open for too long, some of them in each call. */
   #check(): void {
     const { clock, config } = this.#parts;
     const nowMs = clock.wallMs();
@@ -168,7 +168,7 @@ export class CheckRounds {
     return true;
   }
 
-  /** The copies up to the last that has escaped. A later one may have come back from that group. */
+  /** The copies up to the last escaped copy. A later copy may have come back from the other group. */
   #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
     const { escaped } = this.#parts;
     const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));

@@ -1,7 +1,7 @@
 /**
  * Half messages: the messages of open transactions. Each waits in the half topic until its producer
- * commits it or rolls it back. The operation topic lists the queue offsets of those that have
- * ended, in RocketMQ's format: `7,8,`.
+ * commits it or rolls it back. The operation topic lists the queue offsets of the half messages that
+ * have ended, in RocketMQ's format: `7,8,`.
  *
  * A half message may be stored several times: again with each check of its producer, and when a
  * producer repeats the send. All copies have the same topic, key and owner, and end together.
@@ -23,11 +23,11 @@ import type { ReadTable, TableReader } from '../journal/table-reader.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
 
-/** RocketMQ keeps its progress in both topics as that of this group. */
+/** RocketMQ keeps its progress in both topics as the offsets of this group. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
 /** Both topics have one queue. */
 const QUEUE = 0;
-/** Their indexes for the reader. */
+/** The indexes of both topics for the reader. */
 const [HALVES, OPERATIONS] = [0, 1];
 /**
  * While one transaction stays open, millions may end. Beyond this number of entries, each further
@@ -40,7 +40,7 @@ export interface HalfMessage {
   readonly logOffset: number;
   readonly storeTimestamp: number;
   readonly key: string;
-  /** The topic that its consumers read. */
+  /** The topic that the message's consumers read. */
   readonly topic: string;
   /** Queue offsets of all copies, which share this array. */
   readonly copies: number[];
@@ -73,7 +73,7 @@ export class HalfMessages {
   readonly #copies = new Map<string, number[]>();
   readonly #openByTopic = new Map<string, number>();
   #operations: Operation[] = [];
-  /** Copies that this broker has stored and not read yet. They have replaced others already. */
+  /** Copies that this broker has stored and not read yet. They have replaced other copies already. */
   readonly #ownCopies = new Set<number>();
   /** Half messages before this offset may count as ended only because the saved progress said so. */
   #skippedEnd = 0;
@@ -127,7 +127,7 @@ export class HalfMessages {
   #applyOperation({ body, queueOffset }: RecordView): void {
     const offsets = endedIn(body);
     this.#noteOperation(queueOffset, offsets);
-    // Earlier copies have ended too. Later ones have not: the message was stored again afterwards.
+    // Earlier copies have ended too. Later copies have not: the message was stored again afterwards.
     for (const offset of offsets) {
       const copies = this.#open.get(offset)?.copies.slice() ?? [];
       for (const copy of copies) if (copy <= offset) this.forget(copy);
@@ -154,7 +154,7 @@ export class HalfMessages {
     return this.#open.size;
   }
 
-  /** How many of them are further copies of another. */
+  /** How many open half messages are further copies of another one. */
   get repeats(): number {
     return this.#open.size - this.#copies.size;
   }
@@ -170,7 +170,7 @@ export class HalfMessages {
     return Math.max(0, nextOffset - this.reader.nextOf(HALVES));
   }
 
-  /** The queue offset of the first of them. */
+  /** The queue offset of the first half message that is not read yet. */
   get readEnd(): number {
     return this.reader.nextOf(HALVES);
   }
@@ -185,7 +185,7 @@ export class HalfMessages {
   }
 
   /**
-   * Queue offsets of all copies of a message; empty if its transaction has ended. `key` is that of
+   * Queue offsets of all copies of a message; empty if its transaction has ended. `key` comes from
    * `keyOf`.
    */
   copiesOf(key: string): readonly number[] {
@@ -313,7 +313,7 @@ export function topicOf(properties: PropertyLookup): string {
 const DIGITS = viewOf(Buffer.alloc(32));
 const COMMA = 0x2c;
 
-/** The body of a message in the operation topic. The usual one, for one copy, needs no string. */
+/** The body of a message in the operation topic. The usual body, for one copy, needs no string. */
 export function encodeEnded(queueOffsets: readonly number[]): Buffer {
   if (queueOffsets.length !== 1) return Buffer.from(`${queueOffsets.join(',')},`);
   const digits = putDecimal(DIGITS, 0, queueOffsets[0] as number);

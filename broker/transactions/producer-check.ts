@@ -36,7 +36,7 @@ const SENDER_CHECKS_MAX = 2;
 
 /** The next checks wait while more than this is being stored, or is unsent to a producer. */
 const PENDING_BYTES_MAX = 1_048_576;
-/** How long they wait for a producer that does not read. */
+/** How long checks wait for a producer that does not read. */
 const READ_MS_MAX = 1000;
 /** A producer with more unsent output is not asked. Twice as much would end its connection. */
 const UNSENT_BYTES_MAX = 8_388_608;
@@ -67,7 +67,7 @@ export class ProducerChecks {
     return members.length > 0 && !members.some(canTakeCheck);
   }
 
-  /** Counts a message until its copy is stored; `bytes` is negative then. */
+  /** Counts a message until its copy is stored. Then call it again with negative `bytes`. */
   countStoring(bytes: number): void {
     this.#storingBytes += bytes;
   }
@@ -77,7 +77,7 @@ export class ProducerChecks {
     const { clock, producers, random } = this.#parts;
     const properties = parseProperties(half.properties);
     const best = findBest(producers, half, properties);
-    // The check is counted already, and others may have gone out while its copy was stored.
+    // The check is counted already, and other checks may have gone out while its copy was stored.
     const members = best.filter(best.some(canTakeCheck) ? canTakeCheck : canTakeCountedCheck);
     const member = members.length > 0 ? members[random.below(members.length)] : undefined;
     if (member === undefined) return;
@@ -122,8 +122,8 @@ function sendCheck(
 }
 
 /**
- * The sender; or else the producers with transactions in this topic; or else those on the sender's
- * host, which is all that a broker knows after its start; or else the whole group.
+ * The sender; or else the producers with transactions in this topic; or else the producers on the
+ * sender's host, which is all that a broker knows after its start; or else the whole group.
  */
 function findBest(
   producers: Producers,

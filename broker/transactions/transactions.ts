@@ -1,9 +1,9 @@
 /**
- * Ends transactions as their producers decide. `check-rounds.ts` asks those that have not.
+ * Ends transactions as their producers decide. `check-rounds.ts` asks producers that have not decided.
  *
- * A commit stores the message in its real topic, and the operation topic notes that the transaction
- * has ended. Both are written at once. Only a power cut or a failover can leave a log that ends
- * between them; then the next master adds the note. So no commit is forgotten or repeated.
+ * A commit stores the message in its real topic, and the operation topic notes that the transaction has
+ * ended. Both are written at once. Only a power cut or a failover can leave a log that ends between
+ * them; then the next master adds the note. So no commit is forgotten or repeated.
  */
 
 import {
@@ -104,12 +104,12 @@ export class Transactions implements LogTable {
   #isRunning = false;
   /** The note for `#unnoted` is not appended yet. */
   #mustNote = false;
-  /** Whether the progress may have moved, and whether an earlier one waits until it is safe. */
+  /** Whether the progress may have moved, and whether an earlier progress waits until it is safe. */
   #hasMoved = false;
   #isSaving = false;
   /** Safe progress that waits for a flush. Otherwise a power cut could keep it and lose its commits. */
   #unflushed: { readonly progress: Progress; readonly logEnd: number } | undefined;
-  /** Kept after its note is added, because the log may lose that. */
+  /** Kept after its note is added, because the log may lose the note. */
   #unnoted: UnnotedCommit | undefined;
   /** The queue offset after the last half message that may be a copy of an earlier one. */
   #copiesEnd = 0;
@@ -199,7 +199,7 @@ export class Transactions implements LogTable {
     return true;
   }
 
-  /** On a slave: the open half messages, oldest first. Undefined while ended ones may seem open. */
+  /** On a slave: the open half messages, oldest first. Undefined while ended messages may seem open. */
   findOpen(): MapIterator<HalfMessage> | undefined {
     this.#halves.followProgress();
     return this.#halves.knowsAllEnds() ? this.#halves.all() : undefined;
@@ -214,7 +214,6 @@ export class Transactions implements LogTable {
     return this.#halves.neededFrom();
   }
 
-  /** Called when a queue has new messages. */
   /**
    * Ends the transaction of `half`. Returns false if the message cannot be stored now: the producer
    * is asked again later. A second decision about the same transaction changes nothing.
@@ -223,7 +222,7 @@ export class Transactions implements LogTable {
     if (!this.#catchUp()) return false;
     const { queueOffset, logOffset } = half;
     const halves = this.#halves;
-    // A new master may not have confirmed the half message yet, and would take it for ended.
+    // A new master may not have confirmed the half message yet, and would treat it as ended.
     const { store } = this.#parts;
     const queue = store.topic(HALF_TOPIC).queue(0);
     const { maxOffset, nextOffset } = queue;
@@ -236,7 +235,7 @@ export class Transactions implements LogTable {
     const { escaped } = this.#parts;
     const hasMoved = copies.length > 0 ? escaped.hasHalf(logOffset) : logOffset < escaped.halvesEnd;
     if (hasMoved) return false;
-    // It has ended, unless its only copy is one that is not confirmed yet.
+    // The transaction has ended, unless its only copy is not confirmed yet.
     if (copies.length === 0) return maxOffset >= Math.min(this.#copiesEnd, nextOffset);
     const outcome = decision === 'commit' ? [this.#committed(half, properties)] : [];
     if (!this.#end(copies, outcome)) return false;
@@ -262,7 +261,7 @@ export class Transactions implements LogTable {
     return this.#isRunning ? this.#halves.openByTopic : new Map();
   }
 
-  /** The same for all topics. While a master loads them, all that it has not read count as open. */
+  /** The open transactions of all topics. While a master loads them, all unread ones count as open. */
   get openCount(): number {
     const unread = this.#isRunning && !this.#halves.reader.keepUp() ? this.#halves.unread : 0;
     return [...this.open.values()].reduce((sum, count) => sum + count, unread);

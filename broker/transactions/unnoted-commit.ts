@@ -6,7 +6,7 @@ import { keyOf, topicOf } from './half-messages.ts';
 
 export interface UnnotedCommit {
   readonly key: string;
-  /** Of its half message. */
+  /** The queue offset of the commit's half message. */
   readonly queueOffset: number;
   /** Half messages from this queue offset on belong to later transactions, whatever their key. */
   readonly halvesEnd: number;

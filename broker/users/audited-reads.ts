@@ -1,6 +1,6 @@
 /**
- * Logs the allowed requests with which people and tools read messages. It knows what a request asks
- * for, and never sees the answer. The fast access check leaves these requests to the full one.
+ * Logs the allowed requests with which people and tools read messages. The audit sees what a request
+ * asks for, never the answer. The fast access check leaves these requests to the full check.
  */
 import {
   findNameOfPerson,
@@ -33,7 +33,7 @@ interface Tables {
 type Messages = Pick<AccessParts, 'namedMessages' | 'store'>;
 
 const LOOKUPS = ['QUERY_MESSAGE', 'VIEW_MESSAGE_BY_ID', 'PEEK_MESSAGE'] as const;
-/** Applications consume with these, so they count only for a person or in the tools' group. */
+/** Applications consume with these requests, so they count only for a person or in the tools' group. */
 const CONSUMING = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE', 'POP_MESSAGE', 'POP_LITE_MESSAGE'] as const;
 const READS = new Map<number, { readonly request: string; readonly isLookup: boolean }>(
   [...LOOKUPS, ...CONSUMING].map((request, at) => [
@@ -91,7 +91,7 @@ export class AuditedReads {
     const named = isByOffset
       ? loadedTopicAt(this.#parts, Number(fields['offset']), command)
       : fields['topic'];
-    // The check of a message that must be loaded is made again.
+    // If the message must be loaded first, its check is repeated.
     const topic = shown(named ?? undefined);
     // Replicas compare their logs by offset.
     if (topic === undefined || (isByOffset && role === 'broker')) return;

@@ -156,7 +156,7 @@ export function loadedTopicAt(
   return tiered === undefined ? topicAt(store, logOffset) : decodeRecord(tiered).topic;
 }
 
-/** The topic for which a stored message was sent, even while it waits in an internal one. */
+/** The topic to which a stored message was sent, even while it waits in an internal topic. */
 function topicAt(store: RecordStore, logOffset: number): string | undefined {
   if (!Number.isSafeInteger(logOffset)) return FORBIDDEN;
   const message = findMessage(store, logOffset);

@@ -23,7 +23,7 @@ interface Visitor {
   readonly onError: (error: unknown) => void;
 }
 
-/** Visits the answer of each name server as it comes, so that a silent one delays no other. */
+/** Visits the answer of each name server as it comes, so that a silent name server delays no other. */
 export async function visitClusterGroups(
   { config, nameServers, otherBrokers, role }: ClusterGroupParts,
   { isStopped, onError, visit }: Visitor,

@@ -6,7 +6,7 @@ import type { Random } from '../../runtime/mod.ts';
 
 const PASSWORD_LENGTH_MAX = 256;
 const SUBJECT_LENGTH_MAX = 512;
-/** OpenSSL puts the first two before a name, and writes the others in capitals. */
+/** OpenSSL puts the first two words before a name, and writes the other words in capitals. */
 const NO_ATTRIBUTE = '[Ss]ubject|[Ii]ssuer|cn|ou?|c|l|st|dc';
 /** As in RFC 2253, which escapes commas and outer spaces. */
 const ATTRIBUTE = String.raw`(?!(?:${NO_ATTRIBUTE})=)[\w.]+=(?! )(?: *(?:\\.|[^\\, ]))*`;
@@ -26,7 +26,7 @@ const SUBJECTS = {
   },
 };
 
-/** An empty subject or `otherPassword` removes it. */
+/** An empty value removes a subject or the `otherPassword`. */
 export function changedCredentials(user: StoredUser, changes: UserInfo, random: Random) {
   const subjectOf = (kind: keyof typeof SUBJECTS): string | undefined => {
     const subject = changes[kind] ?? user[kind];

@@ -13,7 +13,7 @@ const CIPHER = 'aes-256-gcm';
 const TAG_START = 12;
 const TEXT_START = 28;
 
-/** For one answer. A broker that checks less than another has another key, so they share nothing. */
+/** The key for one answer. Brokers with different checks have different keys, so they share nothing. */
 export function keyOf(password: string, config: BrokerConfig, nonce: string): Buffer {
   const { accessLogOnly, authorizationEnabled, brokerClusterName } = config;
   const purpose = ['users', brokerClusterName, accessLogOnly, authorizationEnabled, nonce];

@@ -35,9 +35,9 @@ interface RotationParts {
 }
 
 /**
- * `keyMissing`: passwords are refused until this broker gets a key. `keyFileMissing`: only new ones
- * are. `keyLost`: they must be set again. Only the first delays readiness, because the others can
- * hold on all brokers at once, and no restart mends them.
+ * `keyMissing`: passwords are refused until this broker gets a key. `keyFileMissing`: only new
+ * passwords are refused. `keyLost`: passwords must be set again. Only `keyMissing` delays readiness,
+ * because the other problems can hold on all brokers at once, and no restart mends them.
  */
 interface KeyProblem {
   readonly kind: 'keyMissing' | 'keyFileMissing' | 'keyLost';
@@ -74,7 +74,7 @@ export class KeyRotation {
     this.#job.cancel();
   }
 
-  /** False from a start without the right file until it is mended, which stops a rolling update. */
+  /** False after a start without the right key file, until it is mended. That stops a rolling update. */
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
     const hasKeys = this.#findProblem()?.kind !== 'keyMissing';

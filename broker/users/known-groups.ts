@@ -1,7 +1,7 @@
 /**
- * The other broker groups of the cluster, also those that are down: name servers forget them at once.
- * A forgotten group keeps its entry, so that no other group brings it back. A group has an entry for
- * itself only while it is new.
+ * The other broker groups of the cluster, including groups that are down, which name servers forget at
+ * once. A forgotten group keeps its entry, so that no other group brings it back. A group has an entry
+ * for itself only while it is new.
  */
 import type { KnownGroup } from '../../protocol/bodies/mod.ts';
 import type { BrokerConfig } from '../config.ts';

@@ -1,16 +1,16 @@
 /**
- * A new group takes the users without versions that are the same in all groups that have answered:
- * one that is missing anywhere may have been deleted. The initial user is always taken, or its initial
- * password would be valid here.
+ * A new group takes a user without versions only if that user is the same in all groups that have
+ * answered: a user that is missing anywhere may have been deleted. The initial user is always taken, or
+ * its initial password would be valid here.
  *
- * Nothing else copies a password without a version. So while one is withheld, its user is stored
- * without passwords and stays undecided.
+ * Nothing else copies a password without a version. So while such a password is withheld, its user is
+ * stored without passwords and stays undecided.
  */
 import type { StoredUser, UserState } from '../../protocol/bodies/mod.ts';
 import type { Users } from './users.ts';
 import { isSameUser, merge } from './versions.ts';
 
-/** `offers` has a map for each group. Only the undecided users stay in them. */
+/** `offers` has a map for each group. Only the undecided users stay in these maps. */
 export function takeOlderUsers(users: Users, offers: readonly Map<string, UserState>[]): void {
   const { passwords } = users;
   for (const name of new Set(offers.flatMap((offer) => [...offer.keys()]))) {

@@ -33,7 +33,7 @@ export class Owners {
     else half.set(PROPERTY.OWNER_TENANT, user.tenant);
   }
 
-  /** A check shows the message. */
+  /** A check shows the message to its receiver. */
   mayGetCheck(userName: string, half: PropertyLookup): boolean {
     if (isOpenToAll(this.#config, String(brokerRequests.HEART_BEAT.code))) return true;
     const user = this.#users.find(userName);
@@ -49,8 +49,9 @@ export class Owners {
   }
 
   /**
-   * Of the users that have the client id to which a reply goes, the first in the sender's tenant, or
-   * else the only one that can have sent it a request through a granted topic.
+   * Chooses among the users that have the client id to which a reply goes: the first user in the
+   * sender's tenant, or else the only user that can have sent the sender a request through a granted
+   * topic.
    */
   findRecipient(sender: string, holders: readonly string[]): string | undefined {
     const tenantOf = (name: string) => this.#users.find(name)?.tenant;
@@ -70,7 +71,7 @@ export class Owners {
     return owner?.userStatus !== 'enable' && this.#users.find(userName)?.tenant === tenant;
   }
 
-  /** Both need a rule for the topic, because a tenant can get a grant that it has not asked for. */
+  /** Both users need a rule for the topic, because a tenant can get a grant that it has not asked for. */
   #shareTopic(producerName: string, consumerName: string): boolean {
     const [producer, consumer] = [this.#users.find(producerName), this.#users.find(consumerName)];
     // A user without a tenant needs no grant.

@@ -24,7 +24,7 @@ export interface RateQuotaParts {
   readonly tenants: Pick<RateQuotas, 'count' | 'hasCredit' | 'requireCredit'>;
 }
 
-/** Clients and brokers add properties to every message, so only unusually large ones count. */
+/** Clients and brokers add properties to every message, so only unusually large properties count. */
 const FREE_PROPERTIES_BYTES = 1024;
 
 /** What a send takes from a quota. In a batch, each message gets the properties of the header. */

@@ -1,11 +1,11 @@
 /**
- * Converts users between plain text and their form in the journal and in `gantry-users.json`. This is
- * a storage format (ADR 61). An encrypted password is `~~~encrypted:KEY:BASE64`, and its user's status
+ * Converts users between plain text and their form in the journal and in `gantry-users.json`. This is a
+ * storage format (ADR 61). An encrypted password is `~~~encrypted:KEY:BASE64`, and its user's status
  * has a `!` in front.
  *
- * An older broker keeps both texts, and must not take the first for the password. It admits only the
- * status `enable`, and changes no user whose password is longer than 256 characters. When it merges
- * equal versions, the lower text wins: so the mark stays, and a real password replaces the text.
+ * An older broker keeps both texts, and must not accept the encrypted text as the password. It admits
+ * only the status `enable`, and changes no user whose password is longer than 256 characters. When it
+ * merges equal versions, the lower text wins: so the `!` stays, and a real password replaces the text.
  */
 import { isWithheld, makeWithheldPassword } from '../../access/mod.ts';
 import type { StoredUser, UserState } from '../../protocol/bodies/mod.ts';
@@ -18,7 +18,7 @@ type Field = (typeof FIELDS)[number];
 
 /** No request can set a password of this length. */
 const ENCRYPTED = new RegExp(`^${PASSWORD_PREFIX}(${KEY_ID}):.{256}`);
-/** Gives that length, and hides the length of the password. */
+/** Makes an encrypted password that long, and hides the real length of the password. */
 const PADDED_LENGTH = 160;
 const STATUS_MARK = '!';
 
@@ -27,7 +27,7 @@ export class StoredPasswords {
   readonly #runtime: Pick<Runtime, 'random'>;
   readonly #warning: SampledWarning;
   #decrypted = new WeakMap<StoredUser, StoredUser>();
-  /** Stands for a password that cannot be decrypted. Nobody can guess it, and it never leaves. */
+  /** Stands for a password that cannot be decrypted. It cannot be guessed, and never leaves the broker. */
   #unreadable: string | undefined;
 
   constructor(runtime: Pick<Runtime, 'clock' | 'log' | 'random'>, keys: KeyFile) {
@@ -40,7 +40,7 @@ export class StoredPasswords {
     this.#decrypted = new WeakMap();
   }
 
-  /** The same object, until the user or the keys change. */
+  /** Returns the same object until the user or the keys change. */
   decrypt(name: string, stored: StoredUser): StoredUser {
     if (!isEncrypted(stored)) return stored;
     let user = this.#decrypted.get(stored);
@@ -50,7 +50,7 @@ export class StoredPasswords {
     return user;
   }
 
-  /** A password that has not changed keeps its text of `before`, also if it is unreadable here. */
+  /** An unchanged password keeps its text from `before`, even if it is unreadable here. */
   encrypt(name: string, user: StoredUser, before: StoredUser | undefined): StoredUser {
     const old = before && this.decrypt(name, before);
     return converted(user, (field, plain) => {
@@ -59,7 +59,7 @@ export class StoredPasswords {
     });
   }
 
-  /** With the current key, as far as it can be read. */
+  /** Encrypts the passwords with the current key, as far as they can be read. */
   encryptAgain(name: string, stored: StoredUser): StoredUser {
     const [currentId] = this.keys.ids;
     if (keyIdsOf(stored).every((id) => id === currentId)) return stored;
@@ -82,7 +82,7 @@ export class StoredPasswords {
     );
   }
 
-  /** The same for readable passwords too. */
+  /** Like `withhold`, but for readable passwords too. */
   withholdAll({ deleted, user }: UserState): UserState {
     return {
       deleted,
@@ -126,7 +126,7 @@ export function passwordVersionsOf({ versions }: StoredUser): Map<string, number
   return new Map(FIELDS.map((field) => [field, versions?.get(field) ?? 0]));
 }
 
-/** One for each of its passwords. */
+/** One key id for each password of the user. */
 export function keyIdsOf(stored: StoredUser): string[] {
   return FIELDS.flatMap((field) => stored[field] ?? []).map(keyIdOf);
 }

@@ -57,7 +57,7 @@ type Table = typeof brokerRequests;
 type UserHandlers = Pick<Handlers<Table>, Extract<keyof Table, `AUTH_${string}`> | 'COPY_USERS'>;
 
 interface Change {
-  /** Undefined deletes it. */
+  /** Undefined deletes the user. */
   readonly user: StoredUser | undefined;
   /** The parts that the request sets. Another group may have other values, even if they stay here. */
   readonly named?: readonly string[];
@@ -149,14 +149,14 @@ function created(parts: UserParts, name: string, settings: UserInfo): Change {
   return { user: changed(parts, blank, settings) };
 }
 
-/** No refusal, because the issuer may come later, or be known only to proxies. */
+/** Only a warning, because the issuer may be configured later, or be known only to proxies. */
 function warnOfIssuer({ config, disk }: UserParts, body: Buffer): { remark?: string } {
   const { tokenSubject } = userInfo.decode(body);
   const reason = tokenSubject && whyNoIssuer(disk, config.tokenIssuersPath, tokenSubject);
   return reason ? { remark: `${config.brokerName} cannot check its tokens: ${reason}` } : {};
 }
 
-/** Tools send a change to one group after another. It must succeed where its copy has come first. */
+/** Tools send a change to one group after another. It must succeed even if a copy has arrived first. */
 function mayHaveCopies({ sharing }: UserParts): boolean {
   return sharing.groups.names().length > 0;
 }
@@ -224,7 +224,7 @@ async function save(
   decide: () => Change,
 ): Promise<Record<string, never>> {
   const { clock, config, metadata, sharing, users } = parts;
-  // The copy of this very change may come now, and must not get it refused.
+  // A copy of this very change may arrive now, and must not cause the request to be refused.
   const atArrival = {
     isBySuper: mayChangeSuperUsers(parts, command),
     isStored: users.stored.has(name),
@@ -304,7 +304,7 @@ function changed({ random }: UserParts, user: StoredUser, changes: UserInfo): St
   };
 }
 
-/** An administrator that leaves its tenant does not become that of the next one. */
+/** An administrator that leaves its tenant does not become an administrator of the next tenant. */
 function changedMembership(user: StoredUser, changes: UserInfo) {
   const tenant = (changes.tenant ?? user.tenant) || undefined;
   const staysAdmin = tenant === user.tenant && user.isTenantAdmin;
@@ -321,7 +321,7 @@ function changedQuota(quota: Quota | undefined, changes: Quota | undefined): Quo
 }
 
 /**
- * One policy of each type. The added rules for a resource replace its old ones, but not each other:
+ * One policy of each type. The added rules for a resource replace its old rules, but not each other:
  * one of them may be a denial.
  */
 function merged(old: readonly Policy[], added: readonly Policy[]): Policy[] {

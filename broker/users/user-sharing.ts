@@ -24,7 +24,7 @@ import { isOlder, isSameUser, merge, withoutEnabling } from './versions.ts';
 
 const PERIOD_MS = 2000;
 const ANSWER_MS = 3000;
-/** How long a server that does not answer may delay these. The operator waits 2 s for a change. */
+/** How long a silent server may delay a start or a change. The operator waits 2 s for a change. */
 const WAIT_MS = { start: 3000, change: 400 };
 const NONCE_BYTES = 16;
 const NAMES_SHOWN_MAX = 20;
@@ -47,7 +47,7 @@ export interface SharingParts extends ClusterGroupParts {
 interface Source {
   last?: Pick<UserChanges, 'process' | 'position' | 'hasMore' | 'isNew'>;
   hasFailed: boolean;
-  /** While this group is new: the users there that have parts without versions. */
+  /** While this group is new: the users of the other group that have parts without versions. */
   readonly older: Map<string, UserState>;
 }
 
@@ -59,7 +59,7 @@ export class UserSharing {
   #process: string | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
-  /** Passwords were not stored, for want of a key file. */
+  /** Passwords were not stored, because there is no key file. */
   #hasDroppedPasswords = false;
   readonly #isOn: boolean;
 
@@ -267,7 +267,7 @@ export class UserSharing {
     this.#sources.clear();
   }
 
-  /** The first encrypts. There is a second while the password of the servers changes. */
+  /** The first key encrypts. There is a second key while the password of the servers changes. */
   #keys(nonce: string): Buffer[] {
     const { config, users } = this.#parts;
     return users.brokerPasswords().map((password) => keyOf(password, config, nonce));

@@ -33,7 +33,7 @@ import { UsersTable } from '../metadata/users-table.ts';
 import { Tenants } from '../tenants/tenants.ts';
 import { keyIdsOf, type StoredPasswords } from './stored-passwords.ts';
 
-/** An answer to another group ends after this. */
+/** An answer to another group ends after this many bytes. */
 const PAGE_BYTES = 256 * 1024;
 /** Precedes the key of a tenant or grant in the list of changes. No name of a user has it. */
 const TENANT_MARK = '\0';
@@ -94,7 +94,7 @@ export class Users {
     return this.#stored;
   }
 
-  /** False also if its options have only the identity of a proxy, as in local mode. */
+  /** Also false if the options have only the identity of a proxy, as in local mode. */
   get hasServerUser(): boolean {
     return this.#configured.find(this.#configured.own?.accessKey ?? '')?.role === 'any';
   }
@@ -106,14 +106,14 @@ export class Users {
     if (stored?.tenant === undefined) return stored ?? configured;
     let user = this.#bounded.get(stored);
     if (user === undefined) {
-      // Another group may have made it Super while it joined the tenant here.
+      // Another group may have made the user Super while the user joined the tenant here.
       user = { ...stored, userType: 'Normal', bounds: this.tenants.all.get(stored.tenant) };
       this.#bounded.set(stored, user);
     }
     return user;
   }
 
-  /** The user of `initAuthenticationUser`, which counts while none of its name is stored. */
+  /** The user of `initAuthenticationUser`, which counts until a user of that name is stored. */
   findInitial(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
     return configured?.fixedBy === undefined ? configured : undefined;
@@ -150,8 +150,8 @@ export class Users {
   }
 
   /**
-   * Throws if a password cannot be decrypted, unless the caller accepts a withheld one. The operator
-   * gets none, and sets it again.
+   * Throws if a password cannot be decrypted, unless the caller accepts a withheld password. The
+   * operator gets no password, and sets it again.
    */
   passwordsFor(command: Command, name: string, user: KnownUser, mayWithhold = false): UserInfo {
     const stored = this.#stored.get(name);
@@ -167,7 +167,7 @@ export class Users {
     return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();
   }
 
-  /** Those of the identity of brokers, the current one first. */
+  /** The passwords of the brokers' identity, the current password first. */
   brokerPasswords(): string[] {
     const { own } = this.#configured;
     const user = own && this.#configured.find(roleCredentials(own, 'broker').accessKey);

@@ -91,7 +91,7 @@ function winsTie(part: string, offered: Parts, own: Parts): boolean {
   return textOf(offered, part) < textOf(own, part);
 }
 
-/** A state that creates an enabled user, but enables none that exists. */
+/** A state that creates a new user as enabled, but does not enable an existing user. */
 export function withoutEnabling(state: UserState): UserState {
   const { user } = state;
   if (user?.userStatus !== 'enable' || user.versions?.has('userStatus') !== true) return state;
@@ -108,17 +108,17 @@ export function rulePart(policyType: string, resource: string): string {
   return `${policyType} ${resource}`;
 }
 
-/** Whether it has a rule, or had one that is removed. */
+/** Whether the user has a rule, or had a rule that is removed. */
 export function hasHadRules({ versions }: StoredUser): boolean {
   return [...(versions?.keys() ?? [])].some(isRule);
 }
 
-/** Whether a part of it has no version. */
+/** Whether a part of the user has no version. */
 export function isOlder(user: StoredUser): boolean {
   return [CREATED, ...partNames(user)].some((part) => user.versions?.has(part) !== true);
 }
 
-/** Whatever their versions, and the order of their rules. */
+/** Ignores the versions of the users, and the order of their rules. */
 export function isSameUser(one: StoredUser | undefined, other: StoredUser | undefined): boolean {
   const [left, right] = [partsOf(one), partsOf(other)];
   const names = [...left.keys(), ...right.keys()];

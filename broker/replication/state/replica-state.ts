@@ -14,13 +14,13 @@ type Store = Pick<LogStore, 'facts' | 'minOffset' | 'writtenEnd'>;
 export class ReplicaState {
   /** Empty unless this store has been in a group with elections. */
   readonly epochs: Epochs;
-  /** Whether the machine has started again since the last process did. */
+  /** Whether the machine has restarted since the last process started. */
   readonly isNewBoot: boolean;
   /** Only `note` and `save` may change it. */
   saved: Saved;
   readonly #store: Store;
   readonly #write: (saved: Saved, isDurable?: boolean) => void;
-  /** What this process has saved last, if the disk has that and nothing newer. */
+  /** What this process has saved last, if the disk has exactly that state. */
   #durable = '';
   /** Whether this process has had all that its group had confirmed. */
   hasCaughtUp = false;
@@ -52,7 +52,7 @@ export class ReplicaState {
     return this.hasCaughtUp ? 'complete' : 'restarted';
   }
 
-  /** Where the records begin that the epochs ascribe to the group, but that were written outside it. */
+  /** Where the records begin that the epochs assign to the group, but that were written outside it. */
   get exitOffset(): number {
     const { exit } = this.saved;
     const isOutside = exit !== undefined && exit.epoch === this.epochs.last?.epoch;
@@ -70,8 +70,8 @@ export class ReplicaState {
 
   /**
    * Controllers without a history may choose among too few brokers. If they lose their data again, the
-   * new epochs must not put this log above a complete one. So it keeps its former rank until enough
-   * replicas for a send have accepted it: the controllers have then compared it with theirs.
+   * new epochs must not rank this log above a complete log. So this log keeps its former rank until
+   * enough replicas for a send have accepted it: the controllers have then compared it with their logs.
    */
   get formerRank(): Rank | undefined {
     const { lone } = this.saved;

@@ -1,6 +1,6 @@
 /**
- * Replaces a small file also on a full disk. `NAME.spare` holds the room for that: it is overwritten,
- * and then changes places with the file. After a crash in between, the old version is `NAME.bak`.
+ * Replaces a small file even on a full disk. `NAME.spare` reserves the room: it is overwritten, and
+ * then changes places with the file. After a crash in between, the old version is `NAME.bak`.
  */
 import { type Disk, type OpenFile, readText, replaceFile } from '../../../runtime/mod.ts';
 import { requireDiskError } from '../../../store/mod.ts';
@@ -36,7 +36,7 @@ export function replaceWithReserve(
 /** Puts the new version in place, if a crash came between the moves. Throws `DiskError`. */
 export function finishReplacing(disk: Disk, path: string): void {
   const [reserve, former] = [`${path}.spare`, `${path}.bak`];
-  // RocketMQ writes `NAME.bak` too. Beside an unused reserve, it says nothing.
+  // RocketMQ writes `NAME.bak` too. If the reserve is unused, that file proves nothing.
   if (disk.exists(path) || !disk.exists(former) || readText(disk, reserve).trim() === '') return;
   move(disk, reserve, path);
   move(disk, former, reserve);

@@ -1,10 +1,11 @@
 /**
  * `gantry-replica`: what a broker must remember about its log. The file has two copies of one page
- * each, `CRC JSON`, and the first valid one counts. They are overwritten in place, one after the other.
- * So a full disk takes a change, a torn write leaves a whole copy, and damage brings no old state back.
+ * each, `CRC JSON`, and the first valid copy counts. They are overwritten in place, one after the
+ * other. So a full disk takes a change, a torn write leaves a whole copy, and damage brings no old
+ * state back.
  *
- * Earlier versions have a marker file for each fact. A marker that is not empty is never older than the
- * state, so it wins. Three are still written: after a rollback they say how far to trust the log.
+ * Earlier versions have a marker file for each fact. A non-empty marker is never older than the state,
+ * so it wins. Three markers are still written: after a rollback they say how far to trust the log.
  */
 
 import type { MissedLog } from '../../../protocol/bodies/mod.ts';
@@ -28,18 +29,18 @@ export interface Rank {
 }
 
 export interface Saved {
-  /** Of the machine, at the last start. */
+  /** The boot id of the machine at the last start. */
   readonly bootId?: string | undefined;
-  /** The end of the log, from a stop that has synced it until the next start. */
+  /** The end of the log. Set by a stop that has synced the log, and kept until the next start. */
   readonly stoppedAt?: number | undefined;
   readonly lack?: Lack | undefined;
   /** Where the log of a group ended when this store began to run without elections. */
   readonly exit?: { readonly epoch: number; readonly offset: number } | undefined;
   /** The rank of the log before controllers without a history elected it, for up to `lastEpoch`. */
   readonly lone?: ({ readonly lastEpoch: number } & Rank) | undefined;
-  /** Controllers that have lost their data may have to wait for so many brokers. */
+  /** Controllers that have lost their data may have to wait for this many brokers. */
   readonly groupSize?: number | undefined;
-  /** The newest epochs that the controllers have told. They disprove an old copy of their state. */
+  /** The newest epochs that the controllers have reported. They expose an old copy of their state. */
   readonly seen?: { readonly masterEpoch: number; readonly setEpoch: number } | undefined;
   /** With two sites: the generation of this site, and what it last could not copy as the standby. */
   readonly generation?: number | undefined;
@@ -49,7 +50,7 @@ export interface Saved {
   readonly otherSiteName?: string | undefined;
   /** The rest is for configured roles. The last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
-  /** Whether the last master of this store waited for it. */
+  /** Whether the last master of this store waited for this slave. */
   readonly origin?: 'async' | 'sync' | undefined;
   /** The end of the log when a person made this slave the master. */
   readonly promotedAt?: number | undefined;
@@ -95,11 +96,11 @@ export function loadState(disk: Disk, folder: string, log: Log): Saved {
   }
   if (saved !== undefined) return all;
   log.warn('gantry-replica is damaged: this log counts as incomplete');
-  // A log without tables loses an election even to a shorter one, so only the marker may say that.
+  // A log without tables loses an election even to a shorter log, so only the marker may claim that.
   return { ...all, ...WORST, lack: all.lack === 'tables' ? 'tables' : 'restored' };
 }
 
-/** Without `isDurable`, a power cut may undo it. Throws `DiskError`. */
+/** Without `isDurable`, a power cut may undo the save. Throws `DiskError`. */
 export function saveState(disk: Disk, folder: string, saved: Saved, isDurable = true): void {
   const [path, json] = [`${folder}/gantry-replica`, JSON.stringify(saved)];
   const copy = Buffer.alloc(COPY_BYTES, ' ');

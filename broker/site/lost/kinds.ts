@@ -16,7 +16,7 @@ import {
 } from '../../../protocol/mod.ts';
 import { findRealQueue } from '../../storing/real-queue.ts';
 
-/** A message in one of these names its own topic and queue in its properties. */
+/** A message in one of these topics names its own topic and queue in its properties. */
 export const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
 
 /** The other system topics have the state of brokers, such as the checkpoints of POP. */
@@ -25,7 +25,7 @@ const OF_CLIENTS = [BENCHMARK_TOPIC, TRACE_TOPIC];
 interface Facts {
   readonly record: DecodedRecord;
   readonly properties: Properties;
-  /** Where its consumers get it. */
+  /** The topic in which consumers get the message. */
   readonly topic: string;
   readonly queueId: number;
 }
@@ -35,7 +35,7 @@ export interface LostRecord extends Facts {
 }
 
 interface Kind {
-  /** The pass of a resend that takes it. A recall comes after its message, and must arrive before it. */
+  /** The pass of a resend that takes this kind. A recall is stored after its message, but must go first. */
   readonly pass: 'recalls' | 'messages' | 'none';
   readonly fits: (facts: Facts) => boolean;
 }
@@ -60,7 +60,7 @@ export const KINDS = {
   },
   timed: { pass: 'messages', fits: isIn(TIMER_TOPIC) },
   delayed: { pass: 'messages', fits: isIn(SCHEDULE_TOPIC) },
-  // Only if the tail does not end it: see `TailSurvey`.
+  // Only if the tail does not end the transaction: see `TailSurvey`.
   'open transaction': { pass: 'messages', fits: isIn(HALF_TOPIC) },
   'expired transaction': { pass: 'messages', fits: isIn(TRANSACTION_EXPIRED_TOPIC) },
   committed: { pass: 'messages', fits: isCommitted },

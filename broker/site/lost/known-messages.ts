@@ -1,6 +1,7 @@
 /**
- * Finds out by the index what the primary's log has of lost messages. So a resend saves no progress, and
- * neither a crash nor a second copy of a tail repeats a message. An object serves one request.
+ * Uses the index to find which lost messages the primary's log already has. So a resend need not save
+ * its progress, and neither a crash nor a second copy of a tail repeats a message. One object per
+ * request.
  */
 import { PROPERTY, readRecallKey, TIMER_TOPIC } from '../../../protocol/mod.ts';
 import type { AppendStore, QueueStore, SearchStore } from '../../../store/mod.ts';
@@ -28,7 +29,7 @@ export class KnownMessages {
     return this.#withIdOf(lost, TIMER_TOPIC).has(recallOf(lost));
   }
 
-  /** Its consumers will get it, so a later copy in this request is not needed. */
+  /** Consumers will get this message, so a later copy in this request is not needed. */
   noteSent(lost: LostRecord): void {
     this.#withIdOf(lost, lost.topic).set(identityOf(lost), -1);
   }
@@ -68,7 +69,7 @@ export class KnownMessages {
     return found;
   }
 
-  /** Newest first, with others whose key has the same hash. */
+  /** Newest first. Includes other messages whose key has the same hash. */
   #search(topic: string, key: string, hitsMax: number): number[] {
     const [store, bytes] = [this.#store, Buffer.from(key)];
     if (!store.topicNames.has(topic)) return [];
@@ -86,15 +87,15 @@ export class KnownMessages {
 }
 
 /**
- * When and where it was first stored, and when it was born. A client that publishes a received message
- * again keeps the property, but that is a new message.
+ * When and where the message was first stored, and when it was born. A client that publishes a received
+ * message again keeps the property, but that is a new message.
  */
 export function originOf({ properties, record }: LostRecord): string {
   const [named, born] = [properties.get(PROPERTY.RESENT), `-${record.bornTimestamp}`];
   return named?.endsWith(born) ? named : `${record.storeTimestamp}-${record.logOffset}${born}`;
 }
 
-/** For a recall, that of the recalled message. */
+/** For a recall, returns the id of the recalled message. */
 export function idOf({ kind, properties, topic }: LostRecord): string {
   if (kind !== 'recall') return properties.get(PROPERTY.UNIQUE_KEY) ?? '';
   const named = properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) ?? '';

@@ -1,7 +1,7 @@
 /**
- * An administrator goes through a lost tail page by page. The broker that has it sends each page to the
- * primary itself, so no body reaches the administrator, and only a broker can have one stored. All this
- * also works after the second site is removed.
+ * An administrator goes through a lost tail page by page. The broker with the tail sends each page to
+ * the primary itself. So no body reaches the administrator, and only a broker can get a lost message
+ * stored. All this also works after the second site is removed.
  */
 import {
   generationOf,

@@ -42,7 +42,7 @@ export class LostTails {
     for (const tail of this.#tails) this.#enqueue(() => this.#survey(tail));
   }
 
-  /** A tail that is not read yet counts as one, because the operator removes a group that has none. */
+  /** An unread tail counts as one message, because the operator removes a group with no lost messages. */
   get messageCount(): number {
     return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 1), 0);
   }

@@ -39,9 +39,9 @@ import {
 import { idOf, KnownMessages, originOf } from './known-messages.ts';
 
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
-/** A message in these is not committed yet. */
+/** A message in these topics is not committed yet. */
 const UNDECIDED = [HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
-/** The store sets these. */
+/** The store sets these properties. */
 const PLACES = [PROPERTY.INNER_NUM, PROPERTY.INNER_BASE, PROPERTY.INNER_MULTI_QUEUE_OFFSET];
 
 export interface ResendParts {

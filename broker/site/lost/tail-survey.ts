@@ -77,7 +77,7 @@ export class TailSurvey {
     };
   }
 
-  /** Whether it has nothing that a person may miss. */
+  /** Whether the tail has nothing that a person may miss. */
   get isEmpty(): boolean {
     const { changes, damagedBytes, hasRecalls, messages } = this.summary;
     return messages + changes.length + damagedBytes === 0 && !hasRecalls;

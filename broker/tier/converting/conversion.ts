@@ -2,8 +2,8 @@
  * Converts RocketMQ's tiered store while its broker is stopped. The messages that have left the log
  * become tiered files, as if this broker had uploaded them. Only the catalog is added to the store.
  *
- * The last file has no messages and ends where the log begins. The store does not open without it,
- * and the broker's uploads go on there.
+ * The last file has no messages and ends where the log begins. The store does not open without that
+ * file, and the broker's uploads continue at its end.
  */
 import { type Bucket, BucketError } from '../../../bucket/mod.ts';
 import { loadNativeCrc32 } from '../../../protocol/mod.ts';
@@ -31,7 +31,7 @@ export interface ConversionParts {
   readonly tierFolder: string;
   readonly acceptsLosses: boolean;
   readonly open: () => Promise<Bucket>;
-  /** Gets a sentence about the progress, and one for all that is not converted. */
+  /** Gets sentences about the progress, and about everything that is not converted. */
   readonly tell: (line: string) => void;
 }
 
@@ -39,7 +39,7 @@ export interface ConvertedTopic {
   readonly topic: string;
   messages: number;
   bytes: number;
-  /** Of its messages, those that are older than its retention time. RocketMQ removes whole segments. */
+  /** The messages that are older than the topic's retention time. RocketMQ removes whole segments. */
   expired: number;
 }
 

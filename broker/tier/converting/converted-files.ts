@@ -1,8 +1,8 @@
 /**
- * Uploads converted files, and saves the catalog after each, so that the next run goes on there.
+ * Uploads converted files, and saves the catalog after each file, so that the next run continues there.
  *
- * `gantry-conversion` names the folder of the upload that has begun. Only that folder is ever
- * removed: other objects may belong to a replica that was converted first, and runs already.
+ * `gantry-conversion` names the folder of the upload that has begun. Only that folder is ever removed:
+ * other objects may belong to a replica that was converted first, and runs already.
  */
 import type { Bucket } from '../../../bucket/mod.ts';
 import { type TierCatalogTable, tierCatalogTable } from '../../../protocol/bodies/mod.ts';
@@ -92,7 +92,7 @@ export class ConvertedFiles implements AsyncDisposable {
     const { bucket, keptMsOf, runtime } = this.#parts;
     const { disk, random } = runtime;
     const [{ end, start }, before] = [log, await this.readLastTable()];
-    // Epoch 0 is before that of any master.
+    // Epoch 0 is before the epoch of any master.
     const folder = `${this.#folder}${offsetName(start)}_0_${random.bytes(8).toString('hex')}/`;
     replaceFile(disk, this.#notePath, folder);
     const temporary = disk.open(this.#sortPath, 'create');

@@ -2,7 +2,7 @@
  * Reads the records of many queues, hour by hour of their store times, so that the converted files
  * expire in order. Retention times are whole hours, so a finer order would free nothing earlier.
  *
- * Only one queue is open at a time. Each of the others takes a few numbers of memory.
+ * Only one queue is open at a time. Each other queue needs memory only for a few numbers.
  */
 import type { Disk } from '../../../runtime/mod.ts';
 import { countMessages, type ScannedRecord } from '../../../store/mod.ts';

@@ -1,6 +1,6 @@
 /**
- * Decides which messages of each queue are converted: those after the catalog and before the local
- * log. An overlap with either would look like a topic that was created again.
+ * Decides which messages of each queue are converted: the messages after the catalog and before the
+ * local log. An overlap with either would look like a topic that was created again.
  */
 import type { Disk } from '../../../runtime/mod.ts';
 import type { StoppedStore } from '../../../store/mod.ts';

@@ -20,13 +20,13 @@ export class Retention {
     this.#usualHours = Math.max(config.fileReservedTime, config.tierRetentionHours);
   }
 
-  /** As the broker will answer. Undefined for a deleted, compacted or system topic. */
+  /** The retention time that the broker will use. Undefined for a deleted, compacted or system topic. */
   readonly keptMsOf = (topic: string): number | undefined => {
     if (!this.#keptMs.has(topic)) this.#keptMs.set(topic, this.#findKeptMs(topic));
     return this.#keptMs.get(topic);
   };
 
-  /** `settings` are those of RocketMQ's file, `reserved` the hours of topics. Throws `StoreError`. */
+  /** `settings` come from RocketMQ's file; `reserved` has the hours of topics. Throws `StoreError`. */
   requireAsLong(
     settings: ReadonlyMap<string, string>,
     reserved: ReadonlyMap<string, number>,
@@ -59,7 +59,7 @@ export class Retention {
 }
 
 function usualOf(settings: ReadonlyMap<string, string>): { hours: number; source: string } {
-  // Java takes every other word for false.
+  // Java treats every other word as false.
   if ((settings.get('tieredStoreDeleteFileEnable') ?? 'true').toLowerCase() !== 'true') {
     return { hours: HOURS_MAX, source: 'tieredStoreDeleteFileEnable=false' };
   }

@@ -32,7 +32,7 @@ type Names = Pick<BrokerConfig, 'brokerClusterName' | 'brokerName' | 'storePathR
 
 interface Segments {
   readonly starts: readonly number[];
-  /** As listed. The last file may be longer. */
+  /** The end according to the listing. The last file may be longer. */
   readonly end: number;
 }
 
@@ -41,7 +41,7 @@ export interface TieredQueue {
   readonly brokerName: string;
   readonly topic: string;
   readonly queueId: number;
-  /** That of the cluster. */
+  /** The folder of the cluster. */
   readonly folder: string;
   readonly records: Segments;
   readonly entries: Segments;
@@ -49,7 +49,7 @@ export interface TieredQueue {
 
 export interface RocketmqTier {
   readonly queues: readonly TieredQueue[];
-  /** Of the topics with `reserve.time`. */
+  /** The hours of the topics with `reserve.time`. */
   readonly reservedHours: ReadonlyMap<string, number>;
 }
 

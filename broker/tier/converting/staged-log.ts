@@ -33,7 +33,7 @@ export class StagedLog {
     this.#blockStart = start;
   }
 
-  /** Gives the record the next log offset, and leaves `step` up to the one after it. Throws `DiskError`. */
+  /** Gives the record the next log offset, and advances that offset by `step`. Throws `DiskError`. */
   add(record: Buffer, step: number): void {
     if (this.#used + record.length > this.#buffer.length) this.#writeBlock();
     if (record.length > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(record.length);
@@ -44,7 +44,7 @@ export class StagedLog {
     this.end += step;
   }
 
-  /** As that of `LogFiles`. Add no record afterwards. */
+  /** Like `readRecords` of `LogFiles`. Add no record afterwards. */
   readRecords(start: number): Promise<{ bytes: Buffer; end: number }> {
     this.#writeBlock();
     const block = this.#blocks.get(start);

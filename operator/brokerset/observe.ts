@@ -130,6 +130,22 @@ function indexesOf({ object, brokerSet, context: { caches } }: QueriedSet): numb
   return [...new Set([...activeGroups(brokerSet.spec), ...named])].sort((a, b) => a - b);
 }
 
+/** The brokers of a group, each with its claims. */
+function withClaims(group: Parameters<typeof brokersOf>[0], isNew: boolean, queried: QueriedSet) {
+  const { brokerSet, context } = queried;
+  const { namespace } = brokerSet.metadata;
+  const { storage, suspend } = brokerSet.spec;
+  // A person may have restored claims while the group was stopped.
+  const isResuming = group.isWanted && !suspend && group.set?.replicas === 0;
+  const options = { storage, isNew: isNew || isResuming };
+  return Promise.all(
+    brokersOf(group, queried).map(async (broker) => ({
+      ...broker,
+      claims: await claimsOf({ namespace, name: broker.name }, context, options),
+    })),
+  );
+}
+
 /** The objects of a group; its brokers are queried later. */
 async function observeObjects(index: number, queried: QueriedSet) {
   const { object, brokerSet, context } = queried;
@@ -147,16 +163,7 @@ async function observeObjects(index: number, queried: QueriedSet) {
   const was = object.status?.groupStatus?.find((group) => group.index === index);
   const isForeign = foreignObject(object, live) ?? foreignObject(object, file);
   const set = live !== undefined && isForeign === undefined ? setFacts(live) : undefined;
-  const unclaimed = brokersOf({ name, isWanted, set, was }, queried);
-  const { storage, suspend } = brokerSet.spec;
-  // A person may have restored claims while the group was stopped.
-  const options = { storage, isNew: isNew || (isWanted && !suspend && set?.replicas === 0) };
-  const own = await Promise.all(
-    unclaimed.map(async (broker) => ({
-      ...broker,
-      claims: await claimsOf({ ...key, name: broker.name }, context, options),
-    })),
-  );
+  const own = await withClaims({ name, isWanted, set, was }, isNew, queried);
   const claims = own.flatMap((broker) => broker.claims);
   const dataOwner = brokerDataOwner(brokerSet, name, context.version);
   const foreign = isForeign ?? (isNew ? foreignData(claims, dataOwner) : undefined);

@@ -92,8 +92,9 @@ export class Api {
         new RegExp(`^${one.path.replaceAll(/:\w+/g, '[^/?]+')}(?:\\?|$)`).test(path),
     );
     const [mismatch] = typeof route?.answer === 'object' ? Value.Errors(route.answer, answer) : [];
-    if (mismatch !== undefined)
+    if (mismatch !== undefined) {
       throw new Error(`${path}: ${mismatch.instancePath} ${mismatch.message}`);
+    }
     return answer;
   }
 

@@ -21,3 +21,11 @@ export interface BrokerGroup {
   /** The groups that the other site serves. */
   otherSiteGroups?: readonly string[] | undefined;
 }
+
+type Named = Pick<BrokerGroup, 'cluster' | 'brokerName'>;
+
+/** By cluster, then by name. */
+export function compareGroups(one: Named, other: Named): number {
+  const key = one.cluster === other.cluster ? 'brokerName' : 'cluster';
+  return Number(one[key] > other[key]) - Number(one[key] < other[key]);
+}

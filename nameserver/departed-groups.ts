@@ -18,6 +18,7 @@ interface Present {
   readonly groups: ReadonlyMap<string, BrokerGroup>;
   readonly topics: ReadonlyMap<string, ReadonlyMap<string, QueueData>>;
   readonly mappings: ReadonlyMap<string, ReadonlyMap<string, TopicQueueMappingInfo>>;
+  topicsOf(brokerName: string): Iterable<string>;
 }
 
 interface Departed {
@@ -45,8 +46,8 @@ export class DepartedGroups {
     const { brokerName, otherSiteAddr: address, primary } = group;
     if (address === undefined || this.#all.has(brokerName)) return;
     const topics: Departed['topics'] = new Map();
-    for (const [topic, byBroker] of this.#routes.topics) {
-      const queues = byBroker.get(brokerName);
+    for (const topic of this.#routes.topicsOf(brokerName)) {
+      const queues = this.#routes.topics.get(topic)?.get(brokerName);
       const mapping = this.#routes.mappings.get(topic)?.get(brokerName);
       if (queues !== undefined) topics.set(topic, { queues, mapping });
     }

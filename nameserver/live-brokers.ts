@@ -19,13 +19,18 @@ export interface LiveBroker {
 
 export class LiveBrokers {
   readonly #brokers = new Map<string, LiveBroker>();
+  readonly #byChannel = new WeakMap<object, Set<LiveBroker>>();
 
   get size(): number {
     return this.#brokers.size;
   }
 
   put(broker: LiveBroker): void {
-    this.#brokers.set(keyOf(broker.cluster, broker.brokerAddr), broker);
+    const { brokerAddr, channel, cluster } = broker;
+    this.remove(cluster, brokerAddr);
+    this.#brokers.set(keyOf(cluster, brokerAddr), broker);
+    if (channel === undefined) return;
+    this.#byChannel.set(channel, (this.#byChannel.get(channel) ?? new Set()).add(broker));
   }
 
   find(cluster: string, brokerAddr: string): LiveBroker | undefined {
@@ -33,6 +38,8 @@ export class LiveBrokers {
   }
 
   remove(cluster: string, brokerAddr: string): void {
+    const broker = this.find(cluster, brokerAddr);
+    if (broker?.channel) this.#byChannel.get(broker.channel)?.delete(broker);
     this.#brokers.delete(keyOf(cluster, brokerAddr));
   }
 
@@ -47,7 +54,7 @@ export class LiveBrokers {
   }
 
   of(channel: object): LiveBroker[] {
-    return [...this].filter((broker) => broker.channel === channel);
+    return [...(this.#byChannel.get(channel) ?? [])];
   }
 
   [Symbol.iterator](): IterableIterator<LiveBroker> {

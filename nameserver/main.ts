@@ -31,6 +31,8 @@ import { Unregistrations } from './unregistrations.ts';
 
 /** Timeout for notices to the members of a group. Slower members are skipped. */
 const NOTICE_TIMEOUT_MS = 300;
+/** An entry is one topic in one broker group. The amount includes room for garbage and buffers. */
+const MEMORY_PER_ROUTE_ENTRY = 1024;
 
 export interface NameServerOptions {
   /** The properties file of the name server. Settings changed by request are written to it. */
@@ -43,6 +45,8 @@ export interface NameServer extends AsyncDisposable {
   /** The address that the name server listens on, with the actual port. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
+  /** For tools in the same process. */
+  readonly routes: Routes;
   /** Whether the name server answers requests for routes. */
   ready(): boolean;
   close(): Promise<void>;
@@ -81,6 +85,7 @@ export async function startNameServer(
   return {
     address,
     registry,
+    routes: parts.routes,
     ready: () => closing === undefined && isReady(parts),
     close: stop,
     [Symbol.asyncDispose]: stop,
@@ -93,7 +98,7 @@ function assemble(
   client: RemotingClient,
   configFile: string | undefined,
 ): NameServerParts {
-  const routes = new Routes(config);
+  const routes = new Routes(config, Math.floor(disk.memoryBytes / MEMORY_PER_ROUTE_ENTRY));
   const onMinIdChange = (change: MinIdChange): void => {
     if (config.notifyMinBrokerIdChanged) notifyMembers(client, change);
   };

@@ -7,6 +7,7 @@ import { take } from '../runtime/mod.ts';
 import { externalMembers, findExternalAddresses, type Members } from './external-port.ts';
 import { GuessedRoutes } from './guessed-routes.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
+import { findNeighbours } from './neighbours.ts';
 import type { NameServerParts } from './parts.ts';
 import {
   findRoute,
@@ -57,9 +58,14 @@ export function routeHandlers(
   return {
     GET_ROUTEINFO_BY_TOPIC: (request) => route(parts, request, guessed),
 
-    GET_BROKER_CLUSTER_INFO: ({ connection }) => ({
-      body: clusters(membersFor(parts, connection)),
-    }),
+    GET_BROKER_CLUSTER_INFO: ({ connection, header: { clusterName = '', neighboursOf } }) => {
+      const isAll =
+        neighboursOf === undefined || findExternalAddresses(parts, connection) !== undefined;
+      const members = isAll
+        ? membersFor(parts, connection)
+        : findNeighbours(routes, clusterName, neighboursOf);
+      return { body: clusters(members) };
+    },
 
     WIPE_WRITE_PERM_OF_BROKER: ({ header: { brokerName } }) => ({
       header: { wipeTopicCount: routes.setWritable(brokerName, false) },

@@ -1,5 +1,6 @@
 /** Lists of all clusters, brokers or topics, for tools. */
 import { brokerMemberGroupAnswer, clusterInfo, type TopicList } from '../protocol/bodies/mod.ts';
+import { hasAny } from '../runtime/mod.ts';
 import type { Members } from './external-port.ts';
 import { brokerDataOf } from './route-answer.ts';
 import type { Routes } from './routes.ts';
@@ -38,9 +39,9 @@ export function memberGroup({ groups }: Routes, cluster: string, brokerName: str
 }
 
 export function topicsOfCluster({ clusters: all, topics }: Routes, cluster: string): string[] {
-  const brokerNames = [...(all.get(cluster) ?? [])];
+  const brokerNames = all.get(cluster) ?? new Set();
   return [...topics.entries()]
-    .filter(([, queues]) => brokerNames.some((name) => queues.has(name)))
+    .filter(([, queues]) => hasAny(queues.keys(), (name) => brokerNames.has(name)))
     .map(([topic]) => topic);
 }
 

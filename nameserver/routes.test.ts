@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { topicQueueMappingInfo } from '../protocol/bodies/mod.ts';
+import { findNeighbours } from './neighbours.ts';
 import { type BrokerRegistration, minId, Routes } from './routes.ts';
 
 const rules = { deleteTopicWithBrokerRegistration: false };
@@ -352,4 +353,64 @@ test('no topic is visited when a slave leaves a group that has its master', () =
   const visits = [...routes.topics.values()].map((byBroker) => vi.spyOn(byBroker, 'get'));
   routes.unregister([slave()]);
   expect(visits.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
+});
+
+describe('in a large cluster', () => {
+  const member = (at: number, changes: Partial<BrokerRegistration> = {}) =>
+    broker({
+      brokerName: `g${at}`,
+      brokerAddr: `host${at}:10911`,
+      topics: new Map([`g${at}`, `T${at}`].map((topic) => [topic, queues()])),
+      ...changes,
+    });
+
+  test('a change of one group visits neither all topics nor all brokers', () => {
+    const routes = new Routes({ deleteTopicWithBrokerRegistration: true });
+    for (let at = 0; at < 100; at++) routes.register(member(at), 0);
+    const walks = [
+      ...(['keys', 'values', 'entries'] as const).map((name) => vi.spyOn(routes.topics, name)),
+      vi.spyOn(routes.topics, Symbol.iterator as never),
+      vi.spyOn(routes.live, Symbol.iterator as never),
+    ];
+    const channel = {};
+    const master = member(7, { channel, enableActingMaster: true, otherSiteAddr: 'far:10911' });
+    const acting = member(7, { brokerId: 1, brokerAddr: 'slave:1', enableActingMaster: true });
+    for (const one of [master, acting]) routes.register(one, 0);
+    expect(routes.setWritable('g8', false)).toBe(2);
+    routes.unregister(routes.registeredBy(channel));
+    expect(routes.topics.get('T7')?.get('g7')?.perm).toBe(4);
+    routes.unregister([acting]);
+    expect([routes.topics.has('T7'), routes.entryCount]).toEqual([false, 198]);
+    for (const walk of walks) expect(walk).not.toHaveBeenCalled();
+  });
+
+  test('full routes leave out new topics and brokers, and still follow the others', () => {
+    const routes = new Routes(rules, 32);
+    const topics = new Map(Array.from({ length: 40 }, (_, at) => [`T${at}`, queues()]));
+    routes.register(member(0, { topics }), 0);
+    expect([routes.topics.size, routes.leftOutCount]).toEqual([32, 8]);
+    const next = member(0, { brokerAddr: 'next:1', topics: topics.set('T0', queues(4)) });
+    expect(routes.register(next, 0).kind).toBe('registered');
+    expect(routes.topics.get('T0')?.get('g0')?.perm).toBe(4);
+    expect(routes.register(member(1), 0).kind).toBe('refused');
+    routes.unregister([member(0), next]);
+    expect(routes.register(member(1), 0).kind).toBe('registered');
+    expect([...routes.topics.keys()]).toEqual(['g1', 'T1']);
+  });
+
+  test.each([
+    [16, 15, 1],
+    [17, 6, 3],
+    [1000, 11, 10],
+  ])('each of %i groups has %i neighbours, and reaches all in %i steps', (count, asked, steps) => {
+    const routes = new Routes(rules);
+    for (let at = 0; at < count; at++) routes.register(member(at), 0);
+    for (const cluster of ['b', 'd'])
+      routes.register(member(count, { cluster, brokerName: cluster }), 0);
+    const neighboursOf = (name: string) => [...findNeighbours(routes, 'c', name).groups.keys()];
+    let reached = new Set(['g9']);
+    for (let step = 0; step < steps; step++) reached = new Set([...reached].flatMap(neighboursOf));
+    expect(reached.size).toBe(count);
+    for (const name of [...reached, 'absent']) expect(neighboursOf(name)).toHaveLength(1 + asked);
+  });
 });

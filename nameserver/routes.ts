@@ -9,6 +9,8 @@
  *
  * Invariants: a broker name is in a cluster exactly as long as it has an address; an address has at
  * most one id in its group; a topic has queue entries only for known broker names.
+ *
+ * Bound: `entriesMax`. Further topics of a group, and further brokers, are left out.
  */
 
 import {
@@ -19,13 +21,15 @@ import {
 } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
 import { changeState } from '../runtime/mod.ts';
-import type { BrokerGroup } from './broker-group.ts';
+import { type BrokerGroup, compareGroups } from './broker-group.ts';
 import { DepartedGroups } from './departed-groups.ts';
 import { type LiveBroker, LiveBrokers } from './live-brokers.ts';
 
 export const MASTER_ID = 0;
 /** Heartbeat timeout of brokers that do not send their own. */
 const TIMEOUT_MS = 120_000;
+/** The limit of brokers is the limit of queue entries, divided by this number. */
+const ENTRIES_A_BROKER = 16;
 
 /** One broker process. */
 export interface BrokerIdentity {
@@ -77,7 +81,7 @@ export type RegisterOutcome =
   | { readonly kind: 'stale' }
   /** The group is registered by the brokers of the site with this name. */
   | { readonly kind: 'otherSite'; readonly siteName: string }
-  /** The broker sent a single topic before its first complete table. */
+  /** The broker sent a single topic before its first complete table, or there is no room for it. */
   | { readonly kind: 'refused' };
 
 interface Master {
@@ -103,10 +107,29 @@ export class Routes {
   /** Grows whenever a list of topics may have changed. */
   listVersion = 0;
 
-  readonly #rules: RouteRules;
+  /** The number of brokers and topics that were left out since the last error in the log. */
+  leftOutCount = 0;
+  /** The queue entries of all topics. */
+  entryCount = 0;
 
-  constructor(rules: RouteRules) {
+  readonly entriesMax: number;
+  readonly #rules: RouteRules;
+  /** Broker name → its topics, so that a change of one group does not visit all topics. */
+  readonly #topicsByGroup = new Map<string, Set<string>>();
+  #sortedGroups: readonly BrokerGroup[] | undefined;
+
+  constructor(rules: RouteRules, entriesMax = Number.POSITIVE_INFINITY) {
     this.#rules = rules;
+    this.entriesMax = entriesMax;
+  }
+
+  /** By cluster, then by name. */
+  get sortedGroups(): readonly BrokerGroup[] {
+    return (this.#sortedGroups ??= [...this.groups.values()].sort(compareGroups));
+  }
+
+  topicsOf(brokerName: string): ReadonlySet<string> {
+    return this.#topicsByGroup.get(brokerName) ?? new Set();
   }
 
   register(registration: BrokerRegistration, nowMs: number): RegisterOutcome {
@@ -120,6 +143,7 @@ export class Routes {
       }
       const hasAddress = known?.addresses.has(brokerId) === true;
       if (!hasAddress && registration.topics.size === 1) return { kind: 'refused' };
+      if (this.#lacksRoomFor(registration)) return { kind: 'refused' };
 
       const siteName = this.#keepOneSite(known, registration);
       if (siteName !== undefined) return { kind: 'otherSite', siteName };
@@ -154,7 +178,6 @@ export class Routes {
   unregister(brokers: readonly BrokerIdentity[]): MinIdChange[] {
     return changeState(() => {
       this.listVersion++;
-      const gone = new Set<string>();
       const reduced = new Set<string>();
       const changes = new Map<string, MinIdChange>();
       for (const { cluster, brokerName, brokerAddr, brokerId } of brokers) {
@@ -168,7 +191,6 @@ export class Routes {
         if (group.addresses.size === 0) {
           this.departed.add(group);
           this.#dropGroup(brokerName);
-          gone.add(brokerName);
           reduced.delete(brokerName);
           changes.delete(brokerName);
         } else {
@@ -176,7 +198,9 @@ export class Routes {
           if (wasMin) changes.set(brokerName, { group, offlineAddr: brokerAddr });
         }
       }
-      this.#dropQueues(gone, reduced);
+      for (const brokerName of reduced) {
+        if (this.#hasActingMaster(brokerName)) this.setWritable(brokerName, false);
+      }
       return [...changes.values()];
     });
   }
@@ -196,15 +220,14 @@ export class Routes {
 
   /** Sets or clears the write permission of a broker's queues; returns the number of its topics. */
   setWritable(brokerName: string, writable: boolean): number {
-    let touched = 0;
-    for (const queues of this.topics.values()) {
-      const data = queues.get(brokerName);
+    const topics = this.topicsOf(brokerName);
+    for (const topic of topics) {
+      const data = this.topics.get(topic)?.get(brokerName);
       if (data === undefined) continue;
       const perm = writable ? PERMISSION.read | PERMISSION.write : data.perm & ~PERMISSION.write;
-      queues.set(brokerName, { ...data, perm });
-      touched++;
+      this.#setQueues(topic, { ...data, perm });
     }
-    return touched;
+    return topics.size;
   }
 
   /** Adds or replaces queues of one topic. Does nothing if one of the brokers is unknown. */
@@ -220,13 +243,19 @@ export class Routes {
     changeState(() => {
       this.listVersion++;
       this.departed.deleteTopic(topic, cluster);
-      if (cluster === undefined) {
-        this.topics.delete(topic);
-        this.mappings.delete(topic);
-        return;
+      for (const brokerName of this.topics.get(topic)?.keys() ?? []) {
+        const isMeant = cluster === undefined || this.clusters.get(cluster)?.has(brokerName);
+        if (isMeant) this.#dropTopic(topic, brokerName);
       }
-      for (const brokerName of this.clusters.get(cluster) ?? []) this.#dropTopic(topic, brokerName);
     });
+  }
+
+  /** Brokers have a separate limit, so that a new master can register while the topics are at theirs. */
+  #lacksRoomFor({ brokerAddr, cluster }: BrokerIdentity): boolean {
+    const isFull = this.live.size * ENTRIES_A_BROKER >= this.entriesMax;
+    if (!isFull || this.live.find(cluster, brokerAddr) !== undefined) return false;
+    this.leftOutCount++;
+    return true;
   }
 
   /** Whether another address has the id with a newer state, which an older state must not replace. */
@@ -287,6 +316,7 @@ export class Routes {
       enableActingMaster: false,
       zoneName: undefined,
     };
+    if (!this.groups.has(brokerName)) this.#sortedGroups = undefined;
     this.groups.set(brokerName, group);
     group.enableActingMaster = enableActingMaster === true;
     group.zoneName = zoneName;
@@ -340,19 +370,30 @@ export class Routes {
     }
     if (!this.#rules.deleteTopicWithBrokerRegistration || mappings.length > 0) return;
     if (isPart || !topics.has(brokerName)) return;
-    for (const topic of this.topics.keys()) {
+    for (const topic of this.topicsOf(brokerName)) {
       if (!topics.has(topic)) this.#dropTopic(topic, brokerName);
     }
   }
 
   #setQueues(topic: string, data: QueueData): void {
     const queues = this.topics.get(topic) ?? new Map<string, QueueData>();
+    if (!queues.has(data.brokerName)) {
+      if (this.entryCount >= this.entriesMax) {
+        this.leftOutCount++;
+        return;
+      }
+      this.entryCount++;
+      const topics = this.#topicsByGroup.get(data.brokerName) ?? new Set();
+      this.#topicsByGroup.set(data.brokerName, topics.add(topic));
+    }
     this.topics.set(topic, queues.set(data.brokerName, data));
   }
 
   #dropTopic(topic: string, brokerName: string): void {
     const queues = this.topics.get(topic);
     if (queues?.delete(brokerName) !== true) return;
+    this.entryCount--;
+    this.#topicsByGroup.get(brokerName)?.delete(topic);
     const mappings = this.mappings.get(topic);
     mappings?.delete(brokerName);
     if (mappings?.size === 0 || queues.size === 0) this.mappings.delete(topic);
@@ -360,22 +401,12 @@ export class Routes {
   }
 
   #dropGroup(brokerName: string): void {
+    for (const topic of this.topicsOf(brokerName)) this.#dropTopic(topic, brokerName);
+    this.#topicsByGroup.delete(brokerName);
     this.groups.delete(brokerName);
+    this.#sortedGroups = undefined;
     for (const [cluster, names] of this.clusters) {
       if (names.delete(brokerName) && names.size === 0) this.clusters.delete(cluster);
-    }
-  }
-
-  #dropQueues(gone: ReadonlySet<string>, reduced: ReadonlySet<string>): void {
-    const readOnly = [...reduced].filter((brokerName) => this.#hasActingMaster(brokerName));
-    if (gone.size === 0 && readOnly.length === 0) return;
-    for (const [topic, queues] of this.topics) {
-      for (const brokerName of gone) this.#dropTopic(topic, brokerName);
-      for (const brokerName of readOnly) {
-        const data = queues.get(brokerName);
-        if (data === undefined) continue;
-        queues.set(brokerName, { ...data, perm: data.perm & ~PERMISSION.write });
-      }
     }
   }
 

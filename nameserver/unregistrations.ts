@@ -1,6 +1,6 @@
 /**
- * Collects the brokers to remove from the routes during a turn. When many brokers leave at once,
- * all topics are then scanned only once.
+ * Collects the brokers to remove from the routes during a turn. When several brokers of a group leave
+ * at once, the others get one notice.
  *
  * Bound: `capacity` brokers per turn. A refused broker stays until its heartbeat timeout.
  */

@@ -11,6 +11,9 @@ const servedBy = ['nameserver'] as const;
 const broker = { brokerName: text, brokerAddr: text, clusterName: text, brokerId: long };
 const kvKey = { namespace: text, key: text };
 
+/** The neighbours of a broker group always include the next four groups, in the order of names. */
+export const NEAREST_NEIGHBOURS = 4;
+
 export const nameServerRequests = {
   PUT_KV_CONFIG: {
     code: 100,
@@ -91,7 +94,8 @@ export const nameServerRequests = {
     code: 106,
     doc: 'All brokers by cluster and name.',
     servedBy,
-    request: nothing,
+    /** Only in Gantry: `neighboursOf` limits the answer to that broker group and its neighbours. */
+    request: header({ clusterName: optional(text), neighboursOf: optional(text) }),
     response: nothing,
     responseBody: bodies.clusterInfo,
   },

@@ -1,10 +1,11 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { brokerReplicas, electMasterAnswer, syncStateSet } from '../protocol/bodies/mod.ts';
 import { controllerRequests, type RequestHeader, responseCodes } from '../protocol/mod.ts';
 import { encodeMessage } from '../raft/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
+import { LiveBrokers } from './live-brokers.ts';
 import type { Controller } from './main.ts';
 
 type Requests = typeof controllerRequests;
@@ -267,3 +268,17 @@ test('a Raft message for another controller ends its connection, so that the nam
     code: expect.not.stringMatching('TimedOut'),
   });
 });
+
+test('a closed connection concerns only the groups whose heartbeats it has brought', () =>
+  withWorld(async (world) => {
+    for (let at = 0; at < 20; at++) {
+      const header = { ...group, brokerName: `other-${at}`, brokerAddr: 'other:1', brokerId: 1 };
+      await world.ask('BROKER_HEARTBEAT', header);
+    }
+    await world.addBroker(1);
+    const visits = vi.spyOn(LiveBrokers.prototype, 'onDisconnected');
+    onTestFinished(() => visits.mockRestore());
+    world.brokers.get(1)?.kill();
+    await world.simulation.run(50);
+    expect(visits).toHaveBeenCalledTimes(world.hosts.length);
+  }));

@@ -1,4 +1,5 @@
 /** Drives the elections of all broker groups, and notices when this controller itself did not run. */
+import type { Heartbeat } from './live-brokers.ts';
 import { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
 
@@ -9,6 +10,8 @@ const LONG_PAUSE_MS = 1000;
 export class Elections {
   readonly byName = new Map<string, MasterElection>();
   readonly #parts: ControllerParts;
+  /** For each connection, the groups whose heartbeats have arrived on that connection. */
+  readonly #byConnection = new WeakMap<object, Set<MasterElection>>();
   #leaderSinceMs: number | undefined;
   #scanDueMs: number;
   #wokeMs = Number.NEGATIVE_INFINITY;
@@ -31,8 +34,20 @@ export class Elections {
     return election;
   }
 
+  onHeartbeat(broker: Heartbeat, connection: object): void {
+    const election = this.of(broker.brokerName);
+    const elections = this.#byConnection.get(connection) ?? new Set();
+    // Elections that the scan has dropped must not pile up here.
+    for (const known of elections.has(election) ? [] : elections) {
+      if (known.isUnused) elections.delete(known);
+    }
+    this.#byConnection.set(connection, elections.add(election));
+    election.live.onHeartbeat(broker, connection, this.#parts.clock.monotonicMs());
+    election.onHeard(broker);
+  }
+
   onDisconnected(connection: object): void {
-    for (const election of this.byName.values()) {
+    for (const election of this.#byConnection.get(connection) ?? []) {
       election.onLost(election.live.onDisconnected(connection), 'closed');
     }
   }

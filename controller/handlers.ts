@@ -44,14 +44,13 @@ function throwNotLeader(cause: unknown): never {
 
 /** What brokers send. Only these requests are passed on to the leader. */
 const ofBrokers = {
-  BROKER_HEARTBEAT({ command, connection, header }, { client, clock, elections, relay }) {
+  BROKER_HEARTBEAT({ command, connection, header }, { client, elections, relay }) {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
     requireSameSite(election, broker);
     // After a power cut, the connection to the broker's old process looks open and would lose a notice.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
-    election.live.onHeartbeat(broker, connection, clock.monotonicMs());
-    election.onHeard(broker);
+    elections.onHeartbeat(broker, connection);
     if (relay.isAsked(command) && !elections.hasJustWoken) {
       relay.passHeartbeat(command, connection);
       // The notice of the leader does not reach this broker.

@@ -217,6 +217,11 @@ export class RemotingClient implements AsyncDisposable {
     return [...this.#connections.keys()];
   }
 
+  /** Where the connection to `address` leads, if there is one. */
+  findRemote(address: string | Address): Address | undefined {
+    return this.#connections.get(shown(address))?.remote;
+  }
+
   /** Ends the connection to `address`, if there is one. */
   disconnect(address: string | Address): void {
     this.#connections.get(shown(address))?.close();

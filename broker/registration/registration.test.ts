@@ -39,6 +39,14 @@ class NameServer {
     this.#host.kill();
   }
 
+  crash(): void {
+    this.#host.crash();
+  }
+
+  get address(): string {
+    return this.#host.address;
+  }
+
   restart(): void {
     this.#host.restart();
   }
@@ -340,4 +348,57 @@ test('topics whose order name servers keep are marked as ordered', async () => {
     await client.close();
     await broker.close();
   });
+});
+
+test.each([
+  ['while the broker waits for its answer', 1],
+  ['between two registrations', 5000],
+])('a name server that lost power %s knows the broker within seconds', async (_, delayMs) => {
+  await world(async ({ one, start, pass }) => {
+    const starting = start();
+    while (one.registered.length === 0) await pass(0.01);
+    if (delayMs > 1) await pass(delayMs);
+    one.crash();
+    one.registered.length = 0;
+    await pass(100);
+    one.restart();
+    await pass(5000);
+    expect(one.registered).toHaveLength(1);
+    await (await starting).close();
+  });
+});
+
+test('a name server whose former address another one has taken is found when DNS has caught up', async () => {
+  await world(async ({ one, two, runtime, start, pass }) => {
+    const { network } = runtime;
+    const dial = network.dial.bind(network);
+    const records: Record<string, string> = { one: one.address, two: one.address };
+    Object.assign(network, {
+      lookUp: (host: string) => Promise.resolve([records[host]]),
+      dial: (...[{ host, port }, ...rest]: Parameters<typeof dial>) =>
+        dial({ host: records[host] ?? host, port }, ...rest),
+    });
+    const broker = await start();
+    await pass(10_000);
+    expect([one.registered.length, two.registered.length]).toEqual([2, 0]);
+    records['two'] = two.address;
+    await pass(2000);
+    expect(two.registered).toHaveLength(1);
+    await broker.close();
+  });
+});
+
+test.each([
+  [false, []],
+  [true, ['enableSlaveActingMaster=true']],
+])('a slave registers topics only if it may act for its master: %s', async (hasTopics, more) => {
+  await world(
+    async ({ one, start, pass }) => {
+      const broker = await start();
+      await pass(2000);
+      expect(one.registered[0]?.topics.includes('TBW102')).toBe(hasTopics);
+      await broker.close();
+    },
+    ['brokerId=1', 'brokerRole=SLAVE', ...more],
+  );
 });

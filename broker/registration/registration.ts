@@ -31,10 +31,16 @@ import { LargeBodies } from '../metadata/large-bodies.ts';
 import { shownMapping } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
+import { FormerHosts } from './former-hosts.ts';
 import { NameServerLink, type Scope } from './name-server-link.ts';
 
 /** Time between checks for a restarted name server. */
 const WATCH_MS = 1000;
+/**
+ * Every third check also sends a heartbeat. A machine that loses power closes no connection, so the
+ * broker notices the restart of that machine only when a write fails.
+ */
+const CHECKS_A_HEARTBEAT = 3;
 const UNREGISTER_TIMEOUT_MS = 1000;
 const MEMBERS_TIMEOUT_MS = 1000;
 /** Maximum number of topics in a request, about a mebibyte. */
@@ -79,6 +85,7 @@ export class Registration {
   readonly #parts: RegistrationParts;
   readonly #client: RemotingClient;
   readonly #bodies: LargeBodies;
+  readonly #formerHosts: FormerHosts;
   /** The links by address of the name server. */
   readonly #links = new Map<string, NameServerLink>();
   /** This broker's identity at each name server that may know it by its own address. */
@@ -94,6 +101,7 @@ export class Registration {
     this.#parts = parts;
     this.#bodies = new LargeBodies(parts.runtime.clock);
     this.#client = new RemotingClient(parts.runtime);
+    this.#formerHosts = new FormerHosts(parts.runtime, this.#client);
     for (const address of parts.nameServers.addresses) this.#add(address);
     parts.topics.listen((changed, removed) => {
       const names = changed.map(({ name }) => name);
@@ -135,16 +143,8 @@ export class Registration {
     }
     for (const link of this.#links.values()) link.start();
     this.followNameServers();
-    this.#watch = this.#parts.runtime.clock.every(WATCH_MS, () => {
-      const connected = this.#client.connected;
-      for (const [address, link] of this.#links) {
-        if (link.isRegistered && !connected.includes(address)) link.refresh();
-      }
-      // A slave that starts just before its master would wait a whole period for it.
-      const lacksMaster = !this.#parts.role.isMaster && !this.#hasHeardOfMaster;
-      if (lacksMaster && this.isListed) this.askForMaster();
-      if (this.#servesZone) this.#beat();
-    });
+    let checks = 0;
+    this.#watch = this.#parts.runtime.clock.every(WATCH_MS, () => this.#check(++checks));
     const { config, runtime } = this.#parts;
     if (!config.enableSlaveActingMaster) return;
     this.#heartbeats = runtime.clock.every(config.brokerHeartbeatInterval, () => this.#beat());
@@ -199,6 +199,18 @@ export class Registration {
     await this.#client.close();
   }
 
+  #check(count: number): void {
+    const { connected } = this.#client;
+    for (const [address, link] of this.#links) {
+      if (link.isRegistered && !connected.includes(address)) link.refresh();
+    }
+    // A slave that starts just before its master would wait a whole period for it.
+    const lacksMaster = !this.#parts.role.isMaster && !this.#hasHeardOfMaster;
+    if (lacksMaster && this.isListed) this.askForMaster();
+    if (this.#servesZone || count % CHECKS_A_HEARTBEAT === 0) this.#beat();
+    this.#formerHosts.check(this.#links.values());
+  }
+
   async #membersAt(link: NameServerLink): Promise<[id: number, address: string][]> {
     const { brokerId, brokerName, clusterName } = this.#identity();
     const { address, isRegistered } = link;
@@ -225,7 +237,8 @@ export class Registration {
     const { code, request } = nameServerRequests.BROKER_HEARTBEAT;
     const fields = request.encode(this.#identity());
     for (const { address, isRegistered } of this.#links.values()) {
-      if (isRegistered) this.#client.notify(address, { code, fields }).catch(() => undefined);
+      if (!isRegistered && this.#client.findRemote(address) === undefined) continue;
+      this.#client.notify(address, { code, fields }).catch(() => undefined);
     }
   }
 
@@ -300,8 +313,7 @@ export class Registration {
     const { address, config } = this.#parts;
     // Attempts to reach an absent name server are frequent, so they encode no topics.
     await this.#client.connect(nameServer);
-    const announced = this.#announced(topics, version);
-    const body = await this.#bodies.join(registration.encodeInParts(announced));
+    const [sent, body] = await this.#encode(topics, version);
     const identity = this.#identity();
     const isAsGroup = identity.brokerAddr === config.groupAddress;
     if (!isAsGroup) this.#knownAs.set(formatAddress(nameServer), identity);
@@ -319,7 +331,7 @@ export class Registration {
         siteName: config.siteName || undefined,
         ...this.#parts.siteFields?.(),
         bodyCrc32: crc32(body, 0, body.length),
-        isPart: topics.length < this.#parts.topics.size,
+        isPart: sent.length < this.#parts.topics.size,
       },
       body,
       timeoutMs: config.registerBrokerTimeoutMills,
@@ -328,6 +340,26 @@ export class Registration {
     this.#parts.onMaster?.(reply.header);
     if (reply.body.length > 0) this.#markOrdered(kvTable.decode(reply.body).table.keys());
     if (isAsGroup) await this.#leaveOwnAddress(nameServer);
+  }
+
+  /** Leaves out the topics if name servers would ignore them. Returns the sent topics and the body. */
+  async #encode(
+    topics: readonly Topic[],
+    version: DataVersion,
+  ): Promise<[readonly Topic[], Buffer]> {
+    const sent = this.#decidesRoutes ? topics : [];
+    const body = await this.#bodies.join(
+      registration.encodeInParts(this.#announced(sent, version)),
+    );
+    const isElectedMeanwhile = sent !== topics && this.#decidesRoutes;
+    return isElectedMeanwhile ? this.#encode(topics, version) : [sent, body];
+  }
+
+  /** Name servers use a slave's topics only if the slave may act as master, or is at a standby. */
+  get #decidesRoutes(): boolean {
+    const { config, role, siteFields } = this.#parts;
+    const isOfStandby = siteFields?.()?.primaryAddr !== undefined;
+    return role.isMaster || config.enableSlaveActingMaster || isOfStandby;
   }
 
   async #unregister(nameServer: Address): Promise<void> {

@@ -4,6 +4,8 @@ import { Changes } from './recent-changes.ts';
 
 export class UsersTable<V> {
   readonly changes = new Changes();
+  /** Grows with each change. */
+  version = 0;
   readonly #entries = new Map<string, V>();
   readonly #textOf: (value: V) => string;
   readonly #onSet: (key: string) => void;
@@ -25,6 +27,7 @@ export class UsersTable<V> {
     changeState(() => {
       if (value === undefined) this.#entries.delete(key);
       else this.#entries.set(key, value);
+      this.version++;
       this.#onSet(key);
       this.changes.note(key);
     });

@@ -17,6 +17,8 @@ export interface ClusterGroupParts {
 }
 
 interface Visitor {
+  /** Asks only for this group and its neighbours. Older name servers still list all groups. */
+  readonly neighboursOf?: string | undefined;
   readonly isStopped: () => boolean;
   /** Unless this broker is at a standby, `groups` has each group at the site that serves it. */
   readonly visit: (groups: ClusterGroups, listed: ClusterInfo) => unknown;
@@ -26,12 +28,13 @@ interface Visitor {
 /** Visits the answer of each name server as it comes, so that a silent name server delays no other. */
 export async function visitClusterGroups(
   { config, nameServers, otherBrokers, role }: ClusterGroupParts,
-  { isStopped, onError, visit }: Visitor,
+  { isStopped, neighboursOf, onError, visit }: Visitor,
 ): Promise<void> {
   const ask = async (nameServer: Address): Promise<void> => {
     if (isStopped()) return;
     const row = nameServerRequests.GET_BROKER_CLUSTER_INFO;
-    const request = { header: {}, timeoutMs: ANSWER_MS };
+    const header = neighboursOf ? { clusterName: config.brokerClusterName, neighboursOf } : {};
+    const request = { header, timeoutMs: ANSWER_MS };
     const { body } = await otherBrokers.client.request(nameServer, row, request);
     const listed = clusterInfo.decode(body);
     const serving = role.isStandby ? undefined : servingBrokers(listed);

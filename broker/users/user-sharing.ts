@@ -1,10 +1,17 @@
 /**
  * Keeps the users of all broker groups of a cluster the same (ADR 38). A broker with authentication
- * fetches the changes of each other group: before it listens, when its role changes, before it
- * changes a user, and every two seconds. A slave leaves that to its master, if it has one.
+ * fetches the changes of other groups: before it listens, when its role changes, before it changes a
+ * user, and every two seconds. A slave leaves that to its master, if it has one.
+ *
+ * In a large cluster a group asks only its neighbours, which pass on what they have fetched (ADR 77).
  */
 import { type UserChanges, type UserState, userChanges } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  Failure,
+  NEAREST_NEIGHBOURS,
+  type RequestHeader,
+} from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -45,8 +52,10 @@ export interface SharingParts extends ClusterGroupParts {
 
 /** How far this broker has read the changes of another group. */
 interface Source {
-  last?: Pick<UserChanges, 'process' | 'position' | 'hasMore' | 'isNew'>;
+  last?: Pick<UserChanges, 'process' | 'position' | 'groupsVersion' | 'hasMore' | 'isNew'>;
   hasFailed: boolean;
+  /** The group has answered the last request, but without its users. */
+  isRefusing?: boolean;
   /** While this group is new: the users of the other group that have parts without versions. */
   readonly older: Map<string, UserState>;
 }
@@ -59,6 +68,8 @@ export class UserSharing {
   #process: string | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
+  /** Several groups have refused in the last round, so the neighbours might not pass on a change. */
+  #asksAll = false;
   /** Passwords were not stored, because there is no key file. */
   #hasDroppedPasswords = false;
   readonly #isOn: boolean;
@@ -120,9 +131,12 @@ export class UserSharing {
     if (asked.clusterName === config.brokerClusterName) this.groups.note(asked.askedBy, 'present');
     const process = (this.#process ??= this.#randomText());
     const { current, path } = users.passwords.keys;
+    const { entries, version: groupsVersion } = users.tables.brokerGroups;
+    const knowsGroups = asked.process === process && asked.groupsVersion === groupsVersion;
     const changes = {
       ...users.changesAfter(asked.process === process ? asked.position : 0),
-      brokerGroups: users.tables.brokerGroups.entries,
+      brokerGroups: knowsGroups ? new Map() : entries,
+      groupsVersion,
       isNew: this.groups.isNew,
       keyId: path === '' ? users.keyIds.find((id) => id !== NO_KEY) : current?.id,
       process,
@@ -137,14 +151,20 @@ export class UserSharing {
   }
 
   async #fetchAll(): Promise<void> {
-    const asked = new Set<string>();
+    /** The names of the groups, by address. */
+    const asked = new Map<string, string>();
     const visit = async (groups: ClusterGroups): Promise<void> => {
       const further = this.#chooseSources(groups).filter(({ address }) => !asked.has(address));
-      for (const { address } of further) asked.add(address);
+      for (const { address, name } of further) asked.set(address, name);
       await Promise.all(further.map(({ name, address }) => this.#fetch(name, address)));
     };
     const isStopped = (): boolean => this.#isStopped;
-    await visitClusterGroups(this.#parts, { isStopped, visit, onError: this.#passOver });
+    const neighboursOf = this.#asksAll ? undefined : this.#parts.config.brokerName;
+    const visitor = { isStopped, neighboursOf, visit, onError: this.#passOver };
+    await visitClusterGroups(this.#parts, visitor);
+    const refusing = [...asked.values()].filter((name) => this.#sources.get(name)?.isRefusing);
+    this.#asksAll = refusing.length >= NEAREST_NEIGHBOURS;
+    if (this.#asksAll && neighboursOf !== undefined) await this.#fetchAll();
     this.#endRound();
   }
 
@@ -187,13 +207,14 @@ export class UserSharing {
         if (this.#isStopped) return;
         this.#take(group, source, changes);
       } while (source.last?.hasMore === true);
-      source.hasFailed = false;
+      source.hasFailed = source.isRefusing = false;
     } catch (error) {
       this.#passOver(error);
       if (this.#isStopped) return;
       const facts = { group, reason: (error as Error).message };
       if (!source.hasFailed) runtime.log.warn('Cannot fetch the users of a broker group', facts);
       source.hasFailed = true;
+      source.isRefusing = error instanceof RemoteRefusal || error instanceof Failure;
     }
     // A failed save is logged and repeated.
     if (users.isUnsaved) void metadata.saved().catch(this.#passOver);
@@ -204,6 +225,7 @@ export class UserSharing {
     const header = {
       askedBy: config.brokerName,
       clusterName: config.brokerClusterName,
+      groupsVersion: last?.groupsVersion,
       knowsKeys: true,
       nonce: this.#randomText(),
       position: last?.position ?? 0,

@@ -110,6 +110,7 @@ export const brokerGroupList = codec(listOf(text));
 /** What one broker group tells another. The next request repeats `process` and `position`. */
 export const userChanges = body({
   brokerGroups: tableOf(knownGroup),
+  groupsVersion: maybe(whole),
   hasMore: bool,
   /** The group began empty, so if it lacks a user, that says nothing about the user. */
   isNew: bool,

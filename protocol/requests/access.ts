@@ -144,6 +144,8 @@ export const accessRequests = {
     request: header({
       askedBy: text,
       clusterName: text,
+      /** From the last answer of `process`. If the version is current, the answer lists no groups. */
+      groupsVersion: optional(long),
       /** Absent if the caller's version has no encryption at rest. */
       knowsKeys: optional(flag),
       nonce: text,

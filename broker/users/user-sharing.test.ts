@@ -1,0 +1,41 @@
+/** The sharing of users in a cluster that is so large that each group asks only its neighbours. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
+import { UserSharing } from './user-sharing.ts';
+
+const GROUPS = 20;
+const NEIGHBOURS = 6;
+const ROUND_MS = 2000;
+const names = Array.from({ length: GROUPS - 1 }, (_, at) => `g${String(at).padStart(2, '0')}`);
+
+async function findHolders(it: ClosedCluster, groups: readonly string[]): Promise<string[]> {
+  await using users = it.users;
+  const found = await Promise.all(groups.map((name) => users.findUser(`${name}:10911`, 'shop')));
+  return groups.filter((_, at) => found[at] !== undefined);
+}
+
+test('each group asks a few others for short answers, and a deletion in one reaches all', () =>
+  ClosedCluster.run({}, async (it) => {
+    await Promise.all(names.map((name) => it.addGroup(name)));
+    await it.addUser('shop');
+    await it.sleep(4 * ROUND_MS);
+    expect(await findHolders(it, names)).toEqual(names);
+    const answers = vi.spyOn(UserSharing.prototype, 'answer');
+    onTestFinished(() => answers.mockRestore());
+    await it.sleep(ROUND_MS);
+    expect(answers).toHaveBeenCalledTimes(GROUPS * NEIGHBOURS);
+    const sizes = answers.mock.results.map(({ value }) => (value as Buffer).length);
+    expect(Math.max(...sizes)).toBeLessThan(300);
+    await it.users.deleteUser('g07:10911', 'shop');
+    await it.sleep(3 * ROUND_MS + 100);
+    expect(await findHolders(it, names)).toEqual([]);
+  }));
+
+test('a change passes between groups whose neighbours all share no users', () =>
+  ClosedCluster.run({}, async (it) => {
+    const open = ['authenticationEnabled=false', 'authorizationEnabled=false'];
+    await Promise.all(names.map((name) => it.addGroup(name, name === 'g08' ? [] : open)));
+    await it.addUser('shop');
+    await it.sleep(2 * ROUND_MS);
+    expect(await findHolders(it, ['g08'])).toEqual(['g08']);
+  }));

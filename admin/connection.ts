@@ -16,7 +16,8 @@ import {
 } from '../client/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 
-const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 512 };
+/** A survey asks all brokers repeatedly. With more brokers than connections, it reconnects each time. */
+const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 8192 };
 
 export interface ConnectOptions {
   /** host:port */

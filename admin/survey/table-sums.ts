@@ -101,10 +101,10 @@ export class TableSums {
   #addTopic(brokerName: string, entry: TopicEntry): void {
     const [topic, queues, messageType, messages, inPerSecond, outPerSecond, unreadQueues] = entry;
     const row = this.#topics.get(topic);
-    if (row?.brokerNames.includes(brokerName) === true) return;
+    const brokerNames = this.#listWith(row?.brokerNames ?? NONE, brokerName);
+    if (brokerNames === row?.brokerNames) return;
     this.#addOwners(topic, entry[8]);
     if (messages !== 0) this.#addName(this.#holders, topic, brokerName);
-    const brokerNames = this.#listWith(row?.brokerNames ?? NONE, brokerName);
     if (row === undefined) {
       this.#topics.set(topic, {
         topic,
@@ -133,7 +133,7 @@ export class TableSums {
   #addGroup(brokerName: string, entry: GroupEntry): void {
     const [group, topics, members, isEnabled, lag, lagMs, outPerSecond] = entry;
     const brokers = this.#brokersOfGroups.get(group) ?? NONE;
-    if (isSystemGroup(group) || brokers.includes(brokerName)) return;
+    if (isSystemGroup(group) || this.#listWith(brokers, brokerName) === brokers) return;
     this.#addName(this.#brokersOfGroups, group, brokerName);
     for (const topic of topics) this.#addName(this.#readAt, `${topic}@${group}`, brokerName);
     const row = this.#groups.get(group);
@@ -181,19 +181,20 @@ export class TableSums {
 
   /** A broker that got the topic after the members had left does not count its messages as lag. */
   #hasUncounted(topic: string, group: string): boolean {
-    const counting = this.#readAt.get(`${topic}@${group}`) ?? NONE;
-    return (this.#holders.get(topic) ?? NONE).some((name) => !counting.includes(name));
+    const counting = new Set(this.#readAt.get(`${topic}@${group}`));
+    return (this.#holders.get(topic) ?? NONE).some((name) => !counting.has(name));
   }
 
   #addName(lists: Map<string, readonly string[]>, key: string, name: string): void {
     lists.set(key, this.#listWith(lists.get(key) ?? NONE, name));
   }
 
+  /** Returns `list` itself if the name is already in the list. */
   #listWith(list: readonly string[], name: string): readonly string[] {
     const longer = this.#lists.get(list) ?? new Map<string, readonly string[]>();
     const found = longer.get(name);
     if (found !== undefined) return found;
-    const made = [...list, name].toSorted();
+    const made = list.includes(name) ? list : [...list, name].toSorted();
     this.#lists.set(list, longer.set(name, made));
     return made;
   }

@@ -39,7 +39,8 @@ export class TablesReader {
     const { clock } = this.#connection.runtime;
     const beginTimestamp = clock.wallMs();
     const names = brokerGroups.map(({ brokerName }) => brokerName);
-    for (const name of this.#bulk.keys()) if (!names.includes(name)) this.#bulk.delete(name);
+    const present = new Set(names);
+    for (const name of this.#bulk.keys()) if (!present.has(name)) this.#bulk.delete(name);
     const sums = new TableSums(topicKinds(new Set(brokerGroups.map((it) => it.cluster)), names));
     const gaps = (await Promise.all(brokerGroups.map((group) => this.#add(sums, group)))).flat();
     const silent = new Set(gaps.map(({ brokerName }) => brokerName));

@@ -92,8 +92,12 @@ export class TopologyReader {
   }
 
   /** The address of the master. If no known broker is the master, the group address says who is. */
-  #findBehind(brokerName: string, { settings }: WatchedBroker, ask: Ask): string | undefined {
-    const brokers = [...this.#brokers.values()].filter((one) => one.brokerName === brokerName);
+  #findBehind(
+    brokerName: string,
+    brokers: readonly WatchedBroker[],
+    { settings }: WatchedBroker,
+    ask: Ask,
+  ): string | undefined {
     const master =
       this.#controllers.findMembers(brokerName)?.masterAddress ??
       brokers.find(({ replication }) => replication.value?.isMaster === true)?.address;
@@ -107,12 +111,14 @@ export class TopologyReader {
     const answers = [...this.#nameServers.values()].flatMap(({ value }) => value ?? []);
     if (answers.length === 0) return;
     for (const broker of this.#brokers.values()) broker.isInRoutes = false;
+    const groups = this.#groups();
     const routes = answers.toReversed().flatMap(({ brokers }) => [...brokers.values()]);
     for (const { addresses, brokerName, cluster } of routes) {
       const front = this.#groupAddresses.get(brokerName);
+      const brokers = groups.get(brokerName) ?? [];
       for (const [routeId, routed] of addresses) {
         const address =
-          routed === front?.address ? this.#findBehind(brokerName, front, ask) : routed;
+          routed === front?.address ? this.#findBehind(brokerName, brokers, front, ask) : routed;
         if (address === undefined) continue;
         const broker = this.#note(cluster, brokerName, address);
         broker.routeId = routeId;

@@ -29,8 +29,10 @@ export class ConnectionPool implements Link {
   readonly clock: Clock;
   readonly #remoting: RemotingClient;
   readonly #connectionsMax: number;
-  /** Number of running calls by address, the least recently used address first. */
+  /** Number of running calls by address. */
   readonly #running = new Map<string, number>();
+  /** The other addresses, the least recently used first. */
+  readonly #idle = new Set<string>();
 
   constructor(
     runtime: Runtime,
@@ -56,7 +58,8 @@ export class ConnectionPool implements Link {
       return await this.#remoting.request(address, row, request);
     } finally {
       const running = this.#running.get(address) ?? 1;
-      this.#running.set(address, running - 1);
+      if (running > 1) this.#running.set(address, running - 1);
+      else if (this.#running.delete(address)) this.#idle.add(address);
     }
   };
 
@@ -65,13 +68,11 @@ export class ConnectionPool implements Link {
   }
 
   #begin(address: string): void {
-    const running = this.#running.get(address) ?? 0;
-    this.#running.delete(address);
-    this.#running.set(address, running + 1);
-    for (const [other, calls] of this.#running) {
-      if (this.#running.size <= this.#connectionsMax) return;
-      if (calls > 0) continue;
-      this.#running.delete(other);
+    this.#idle.delete(address);
+    this.#running.set(address, (this.#running.get(address) ?? 0) + 1);
+    for (const other of this.#idle) {
+      if (this.#running.size + this.#idle.size <= this.#connectionsMax) return;
+      this.#idle.delete(other);
       this.#remoting.disconnect(other);
     }
   }

@@ -5,13 +5,15 @@
  */
 import { type Finding, findProblems, type Surveyor, type Topology } from '../../admin/mod.ts';
 import type { Clock, Runtime, Timer } from '../../runtime/mod.ts';
-import { type Figures, History, sumOf } from './history.ts';
+import { type Figures, History, SUBJECTS_MAX, sumOf } from './history.ts';
 import { Snapshot } from './snapshot.ts';
 import { totalsByTenant } from './tenant-totals.ts';
 import type { Tenants } from './tenants.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
+/** The period grows by `TOPOLOGY_MS` for every 100 broker groups, up to one step of the charts. */
+const GROUPS_A_PERIOD = 100;
 /** Every this many topics and groups add `TABLES_MS` to the period, to limit the brokers' work. */
 const ROWS_A_PERIOD = 12_000;
 const PERIODS_MAX = 12;
@@ -133,7 +135,9 @@ export class Collector {
       this.#internalErrors.contain('reading the servers', error),
     );
     if (this.#isStopped) return;
-    const pauseMs = Math.max(0, TOPOLOGY_MS - (this.#clock.monotonicMs() - startMs));
+    const periods = Math.ceil(Math.max(1, this.#topology.brokerGroups.length) / GROUPS_A_PERIOD);
+    const periodMs = Math.min(TABLES_MS, periods * TOPOLOGY_MS);
+    const pauseMs = Math.max(0, periodMs - (this.#clock.monotonicMs() - startMs));
     this.#topologyTimer = this.#clock.after(pauseMs, () => void this.#readTopology());
   }
 
@@ -183,6 +187,7 @@ export class Collector {
 
   #chartBrokers(): void {
     const { brokerGroups, timestamp } = this.#topology;
+    this.history.subjectsMax = SUBJECTS_MAX + brokerGroups.length;
     for (const group of brokerGroups) {
       this.history.add(`brokerGroup/${group.brokerName}`, timestamp, ratesOf([group]));
     }

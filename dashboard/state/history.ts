@@ -1,6 +1,6 @@
 /**
- * The recent values of a few hundred subjects, for charts. Each figure has a fine ring for ten minutes
- * and a coarse ring for a day. A step without a value stays a gap.
+ * The recent values of all broker groups and of a few hundred other subjects, for charts. Each figure
+ * has a fine ring for ten minutes and a coarse ring for a day. A step without a value stays a gap.
  *
  * Bound: `subjectsMax` subjects of about 20 KiB. Beyond that, the subject that was updated longest ago
  * is dropped.
@@ -11,7 +11,7 @@ const SPANS = {
   '1h': { stepMs: 60_000, steps: 60 },
   '1d': { stepMs: 60_000, steps: 1440 },
 } as const;
-const SUBJECTS_MAX = 500;
+export const SUBJECTS_MAX = 500;
 /** A value that is older than this means that the clock was set back. */
 const LATE_MS_MAX = 180_000;
 
@@ -26,16 +26,16 @@ export interface Chart {
 
 export class History {
   readonly #subjects = new Map<string, Map<string, readonly [fine: Ring, coarse: Ring]>>();
-  readonly #subjectsMax: number;
+  subjectsMax: number;
 
   constructor(subjectsMax = SUBJECTS_MAX) {
-    this.#subjectsMax = subjectsMax;
+    this.subjectsMax = subjectsMax;
   }
 
   add(subject: string, timestamp: number, figures: Figures): void {
     const rings = this.#subjects.get(subject) ?? new Map<string, readonly [Ring, Ring]>();
     this.#subjects.delete(subject);
-    if (this.#subjects.size >= this.#subjectsMax) {
+    if (this.#subjects.size >= this.subjectsMax) {
       this.#subjects.delete(this.#subjects.keys().next().value ?? '');
     }
     this.#subjects.set(subject, rings);

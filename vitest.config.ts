@@ -63,6 +63,7 @@ const leftOut = byForm({
     'operator/{cluster/security-steps,entitlement,revocation,site-changes,sites,tenants}.test.ts',
     '{protocol,remoting}/fuzz.test.ts',
     'proxy/{http/operations,limits,receiving/consumer-handlers,sending/producer-handlers}.test.ts',
+    'simulation/fleet/fleet.test.ts',
     'simulation/life/{acting-master,models,two-sites,versions}.test.ts',
     'simulation/scenarios/{*-and-crash,*failover,elected-master}.test.ts',
     'store/{durability,long-run,appending/record-copier,checkpoint/write-behind}.test.ts',
@@ -90,7 +91,7 @@ const leftOut = byForm({
     'test/java/{exported-metrics,traces}.test.ts',
     'test/grpc-clients/{canary/release,gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
-    'test/kubernetes/campaigns/{fifty-clusters,generated-specs,ledger}.test.ts',
+    'test/kubernetes/campaigns/{fifty-clusters,generated-specs,large-cluster,ledger}.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
     'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',

@@ -7,11 +7,19 @@ export { decryptArchive, encryptArchive } from './backup/encrypted-archive.ts';
 export { removeExpired, removeWithKey } from './backup/pruning.ts';
 export { restore } from './backup/restore.ts';
 export { restoreFromBucket } from './backup/restoring.ts';
+export { NameServerList } from './cluster/name-server-list.ts';
 export { type BrokerConfig, brokerSchema } from './config.ts';
+export {
+  ControllerRegistration,
+  type GroupState,
+  stateOf,
+} from './failover/controller-registration.ts';
+export { Controllers } from './failover/controllers.ts';
 export { KeyFile, makeKeyLine } from './keys/key-file.ts';
 export { type Broker, type BrokerOptions, FAST_PORT_BELOW, startBroker } from './main.ts';
 export { peersOf } from './options/dledger.ts';
 export { logFoldersOf } from './options/storing.ts';
+export { Registration } from './registration/registration.ts';
 export { commonEnd, type Epoch } from './replication/epochs.ts';
 export { findStoreMismatches, offlineStoreOptions } from './storing/store-options.ts';
 export { withStoredNames } from './storing/stored-names.ts';
@@ -20,3 +28,4 @@ export { type ReadJob, runRead } from './tier/read-job.ts';
 export type { TierThreads } from './tier/tiering.ts';
 export { runUpload, type UploadJob } from './tier/upload-job.ts';
 export { judgeAttribute, TOPIC_ATTRIBUTES } from './topics/attributes.ts';
+export { Topics } from './topics/topics.ts';

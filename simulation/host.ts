@@ -6,7 +6,7 @@ import { assert, InternalErrors, type Runtime } from '../runtime/mod.ts';
 import { SimulatedClock, type WallClock } from './core/clock.ts';
 import { type History, historyLog } from './core/history.ts';
 import type { Prng } from './core/prng.ts';
-import { Process } from './core/process.ts';
+import { Process, type TransferPrice } from './core/process.ts';
 import type { Scheduler } from './core/scheduler.ts';
 import { SimulatedDisk } from './disk/disk.ts';
 import type { PageCache } from './disk/page-cache.ts';
@@ -25,6 +25,8 @@ export interface HostOptions {
   /** Bytes of further disks, by the folder that each is mounted on. */
   readonly mounts?: VolumeSizes;
   readonly wallClock?: Partial<WallClock>;
+  /** If absent, reads and writes of connections take no processor time. */
+  readonly transferPrice?: TransferPrice;
   /**
    * The errors, at its start or later, after which a process is restarted. Any other error fails
    * the simulation.
@@ -57,6 +59,7 @@ export class Host {
   onContained = (error: unknown): void => this.#world.fail(error);
   readonly #world: World;
   readonly #mayDieOf: NonNullable<HostOptions['mayDieOf']>;
+  readonly #transferPrice: TransferPrice | undefined;
   readonly #prng: Prng;
   readonly #disk: StoredDisk;
   readonly #machine: Machine;
@@ -68,6 +71,7 @@ export class Host {
     this.name = name;
     this.#world = world;
     this.#mayDieOf = options.mayDieOf ?? (() => false);
+    this.#transferPrice = options.transferPrice;
     this.#prng = world.prng.stream(`host ${name}`);
     this.#machine = world.network.addMachine(name);
     this.address = this.#machine.address;
@@ -90,6 +94,11 @@ export class Host {
     return this.#startCount;
   }
 
+  /** The processor time that its present process was charged. */
+  get workedMs(): number {
+    return (this.#process?.workedUs ?? 0) / 1000;
+  }
+
   get isPaused(): boolean {
     return this.#process?.isPaused === true;
   }
@@ -110,14 +119,15 @@ export class Host {
     assert(!this.isRunning, 'one process at a time');
     const { runtime, process } = this.#boot();
     this.#note('starts');
-    process.onThrow = (error) => this.#onEnd(process, error, 'later');
+    // A closure would keep `runtime` in memory after the process has ended.
+    process.onThrow = this.#onEnd.bind(this, process, 'later');
     process.after(0, () => {
       const running = main(runtime);
-      running?.catch((error: unknown) => this.#onEnd(process, error, 'start'));
+      running?.catch((error: unknown) => this.#onEnd(process, 'start', error));
     });
   }
 
-  #onEnd(process: Process, error: unknown, when: 'start' | 'later'): void {
+  #onEnd(process: Process, when: 'start' | 'later', error: unknown): void {
     if (!process.alive) return;
     if (!this.#mayDieOf(error, when)) {
       this.#world.fail(error);
@@ -209,6 +219,7 @@ export class Host {
     const life = ++this.#startCount;
     const prng = this.#prng.stream(`life ${life}`);
     const process = new Process(life, scheduler, prng);
+    process.transferPrice = this.#transferPrice;
     const machine = this.#machine;
     machine.isUp = true;
     this.#process = process;

@@ -6,6 +6,7 @@ import type { Runtime } from '../runtime/mod.ts';
 import { nextLoopTurn } from './core/forbidden-globals.ts';
 import { History } from './core/history.ts';
 import { Prng } from './core/prng.ts';
+import { Process } from './core/process.ts';
 import { Scheduler } from './core/scheduler.ts';
 import { Host, type HostOptions } from './host.ts';
 import { type NetworkFaults, SharedNetwork } from './network/shared-network.ts';
@@ -71,6 +72,11 @@ export class Simulation {
   /** Does `run` at a point of simulated time, outside all hosts: for faults. */
   after(delayMs: number, run: () => void): void {
     this.#scheduler.after(delayMs * 1000, run);
+  }
+
+  /** Drops the timers of processes that have ended, so that their memory is freed. */
+  forgetEndedProcesses(): void {
+    this.#scheduler.cancelAll((owner) => owner instanceof Process && !owner.alive);
   }
 
   /** Lets simulated time pass. Rethrows errors of the hosts. */

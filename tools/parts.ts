@@ -178,6 +178,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       checks: ['host.ts', 'simulation.ts'],
       clients: ['checks'],
       clusters: ['host.ts', 'simulation.ts', 'faults', 'checks', 'clients'],
+      fleet: ['host.ts', 'simulation.ts', 'clusters'],
       life: [
         'core',
         'seeds.ts',
@@ -200,7 +201,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
     },
     layers: [
-      ['scenarios', 'life'],
+      ['scenarios', 'life', 'fleet'],
       ['clusters'],
       ['clients'],
       ['faults', 'checks'],

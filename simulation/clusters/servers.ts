@@ -3,7 +3,7 @@
 import { type Broker, brokerSchema, startBroker } from '../../broker/mod.ts';
 import { loadConfig } from '../../config/mod.ts';
 import { type Controller, controllerSchema, startController } from '../../controller/mod.ts';
-import { nameServerSchema, startNameServer } from '../../nameserver/mod.ts';
+import { type NameServer, nameServerSchema, startNameServer } from '../../nameserver/mod.ts';
 import { proxySchema, type RunningProxy, startProxy } from '../../proxy/mod.ts';
 import { makeDurableFolder } from '../../runtime/mod.ts';
 import type { MemoryBucket } from '../../test/s3/memory-bucket.ts';
@@ -27,10 +27,7 @@ export function brokerProgram(
   onStarted: (broker: Broker) => void = () => undefined,
   bucket?: MemoryBucket,
 ): Main {
-  const { config } = loadConfig(brokerSchema, {
-    host: identityOf(host),
-    assignments: [`brokerName=${host.name}`, `storePathRootDir=${STORE}`, ...settings],
-  });
+  const config = brokerConfigOf(host, settings);
   return async (runtime) => {
     makeDurableFolder(runtime.disk, STORE);
     const ports = bucket && {
@@ -41,12 +38,21 @@ export function brokerProgram(
   };
 }
 
+export function brokerConfigOf(host: Host, settings: readonly string[]) {
+  const assignments = [`brokerName=${host.name}`, `storePathRootDir=${STORE}`, ...settings];
+  return loadConfig(brokerSchema, { host: identityOf(host), assignments }).config;
+}
+
 /** @public Lives ask each version through its module. */
 export function isBrokerSetting(line: string): boolean {
   return Object.hasOwn(brokerSchema.options, line.slice(0, line.indexOf('=')));
 }
 
-export function nameServerProgram(host: Host, settings: readonly string[] = []): Main {
+export function nameServerProgram(
+  host: Host,
+  settings: readonly string[] = [],
+  onStarted: (nameServer: NameServer) => void = () => undefined,
+): Main {
   const { config } = loadConfig(nameServerSchema, {
     host: identityOf(host),
     assignments: settings,
@@ -54,7 +60,7 @@ export function nameServerProgram(host: Host, settings: readonly string[] = []):
   return async (runtime) => {
     // An installation creates the folder; the name server creates the files in it.
     makeDurableFolder(runtime.disk, `${HOME}/namesrv`);
-    await startNameServer(runtime, config);
+    onStarted(await startNameServer(runtime, config));
   };
 }
 
@@ -91,6 +97,6 @@ export function controllerProgram(
   };
 }
 
-function identityOf({ name, address }: Host) {
+export function identityOf({ name, address }: Host) {
   return { name, address, homeFolder: HOME, environment: {} };
 }

@@ -9,8 +9,17 @@ import { assert } from '../../runtime/mod.ts';
 import type { Prng } from './prng.ts';
 import type { Scheduled, Scheduler } from './scheduler.ts';
 
+/** The processor time of one read from a connection or one write to it. */
+export interface TransferPrice {
+  readonly eachUs: number;
+  readonly byteUs: number;
+}
+
 export class Process {
   readonly id: number;
+  transferPrice: TransferPrice | undefined;
+  /** All work that was charged. */
+  workedUs = 0;
   readonly prng: Prng;
   readonly #scheduler: Scheduler;
   readonly #ends: (() => void)[] = [];
@@ -57,10 +66,10 @@ export class Process {
     const step = (): void => {
       if (!this.#alive || isCancelled) return;
       const restUs = this.#pausedUntilUs - this.#scheduler.nowUs;
-      if (restUs > 0) event = this.#scheduler.after(restUs, onDue);
+      if (restUs > 0) event = this.#scheduler.after(restUs, onDue, this);
       else this.run(run);
     };
-    let event = this.#scheduler.after(this.#aheadUs + delayUs, onDue);
+    let event = this.#scheduler.after(this.#aheadUs + delayUs, onDue, this);
     return {
       cancel() {
         isCancelled = true;
@@ -72,6 +81,12 @@ export class Process {
   /** The code that runs now takes this long. */
   work(durationUs: number): void {
     this.#busyUntilUs = this.nowUs + Math.ceil(durationUs);
+    this.workedUs += Math.ceil(durationUs);
+  }
+
+  chargeTransfer(bytes: number): void {
+    const price = this.transferPrice;
+    if (price !== undefined) this.work(price.eachUs + bytes * price.byteUs);
   }
 
   /** Runs `event` at once, or after the present work and the events that wait already. */
@@ -104,7 +119,7 @@ export class Process {
     if (!this.#alive) return;
     this.#alive = false;
     this.#busyUntilUs = 0;
-    for (const run of this.#ends) run();
+    for (const run of this.#ends.splice(0)) run();
   }
 
   assertAlive(): void {

@@ -12,6 +12,7 @@ export interface Scheduled {
 }
 
 interface Event extends Scheduled {
+  readonly owner: object | undefined;
   readonly atUs: number;
   readonly tie: number;
   readonly sequence: number;
@@ -32,9 +33,10 @@ export class Scheduler {
     return this.#nowUs;
   }
 
-  after(delayUs: number, run: () => void): Scheduled {
+  after(delayUs: number, run: () => void, owner?: object): Scheduled {
     assert(delayUs >= 0, 'a delay that is not negative');
     const event: Event = {
+      owner,
       atUs: this.#nowUs + Math.ceil(delayUs),
       tie: this.#prng.below(1 << 16),
       sequence: this.#sequence++,
@@ -45,6 +47,11 @@ export class Scheduler {
     };
     this.#push(event);
     return event;
+  }
+
+  /** Visits all events, so it is for rare use. */
+  cancelAll(isCancelled: (owner: object | undefined) => boolean): void {
+    for (const event of this.#heap) if (isCancelled(event.owner)) event.cancel();
   }
 
   /** Moves time to the next event and takes it, unless it lies beyond `endUs`. */

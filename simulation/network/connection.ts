@@ -17,6 +17,13 @@ import type { Machine, Place, SharedNetwork } from './shared-network.ts';
 /** How long a closed connection waits for its peer to end too. */
 const LINGER_US = 10_000_000;
 
+/** For a connection that is over: its peer must not keep the memory of an ended process in use. */
+const NO_EVENTS: ConnectionEvents = {
+  onData: () => undefined,
+  onDrain: () => undefined,
+  onClose: () => undefined,
+};
+
 interface End extends Place {
   readonly at: Address;
 }
@@ -109,6 +116,7 @@ export class SimulatedConnection implements Connection {
 
   write(bytes: Buffer): boolean {
     if (this.#isClosed || this.#isOver || this.#hasPeerEnded || !this.process.alive) return true;
+    this.process.chargeTransfer(bytes.length);
     return this.#output.write(bytes);
   }
 
@@ -152,6 +160,7 @@ export class SimulatedConnection implements Connection {
   /** The process here died. Its kernel ends the connection, unless it died too. */
   die(machineDied: boolean): void {
     this.#isOver = true;
+    this.#events &&= NO_EVENTS;
     this.#network.remove(this);
     if (machineDied) this.#output.vanish();
     else this.#output.abandon(this.#input.unreadBytes > 0 || this.#network.prng.chance(1, 2));
@@ -177,6 +186,7 @@ export class SimulatedConnection implements Connection {
       isPaused: () => this.#isPaused || this.#events === undefined,
       state: () => this.#state(),
       input: (bytes) => {
+        this.process.chargeTransfer(bytes.length);
         if (!this.#isClosed) this.process.run(() => this.#events?.onData(bytes));
       },
       end: () => this.#onEnd(),
@@ -217,6 +227,7 @@ export class SimulatedConnection implements Connection {
       if (this.#isEndReported || this.#events === undefined) return;
       this.#isEndReported = true;
       this.#events.onClose(this.#error);
+      this.#events = NO_EVENTS;
     });
   }
 }

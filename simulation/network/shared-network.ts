@@ -44,6 +44,7 @@ export interface Place {
 }
 
 const PORT_MIN = 32_768;
+const PORT_COUNT = 32_768;
 const ANY_ADDRESS = /^(?:0\.0\.0\.0|::|127\..*|localhost|::1)$/;
 
 /** The methods with which the network breaks a connection. */
@@ -61,12 +62,15 @@ export class SharedNetwork {
   readonly faults: NetworkFaults;
   /** What bytes need beyond the usual delay, by the names of two machines; for later connections. */
   distanceUs = (_one: string, _other: string): number => 0;
-  readonly #machines: Machine[] = [];
+  /** By name and by address. */
+  readonly #machines = new Map<string, Machine>();
+  #machineCount = 0;
   readonly #bound = new Map<string, Bound>();
   readonly #connections = new Set<Breakable>();
+  readonly #byProcess = new WeakMap<Process, Set<Breakable>>();
   /** Number of active partitions for each direction `from>to`. */
   readonly #cuts = new Map<string, number>();
-  #nextPort = PORT_MIN;
+  #portCount = 0;
 
   constructor(scheduler: Scheduler, prng: Prng, faults: Partial<NetworkFaults>) {
     this.scheduler = scheduler;
@@ -75,8 +79,11 @@ export class SharedNetwork {
   }
 
   addMachine(name: string): Machine {
-    const machine = { name, address: `10.0.0.${this.#machines.length + 1}`, isUp: true };
-    this.#machines.push(machine);
+    const number = ++this.#machineCount;
+    const machine = { name, address: `10.0.${number >> 8}.${number & 255}`, isUp: true };
+    for (const key of [name, machine.address]) {
+      if (!this.#machines.has(key)) this.#machines.set(key, machine);
+    }
     return machine;
   }
 
@@ -113,18 +120,20 @@ export class SharedNetwork {
   }
 
   freePort(): number {
-    return this.#nextPort++;
+    return PORT_MIN + (this.#portCount++ % PORT_COUNT);
   }
 
   find(host: string, from: Machine): Machine | undefined {
     if (ANY_ADDRESS.test(host)) return from;
-    return this.#machines.find(({ name, address }) => host === name || host === address);
+    return this.#machines.get(host);
   }
 
   bind(machine: Machine, port: number, bound: Bound): boolean {
     const key = `${machine.name}:${port}`;
     if (this.#bound.get(key)?.process.alive === true) return false;
     this.#bound.set(key, bound);
+    const { process } = bound;
+    process.onEnd(() => this.unbind(machine, port, process));
     return true;
   }
 
@@ -139,17 +148,18 @@ export class SharedNetwork {
   }
 
   add(connection: Breakable): void {
+    const { process } = connection;
     this.#connections.add(connection);
+    this.#byProcess.set(process, (this.#byProcess.get(process) ?? new Set()).add(connection));
   }
 
   remove(connection: Breakable): void {
     this.#connections.delete(connection);
+    this.#byProcess.get(connection.process)?.delete(connection);
   }
 
   /** The process at `place` died: if its machine is up, it closes the sockets of the process. */
   end(process: Process, machineDied: boolean): void {
-    for (const connection of this.#connections) {
-      if (connection.process === process) connection.die(machineDied);
-    }
+    for (const connection of this.#byProcess.get(process) ?? []) connection.die(machineDied);
   }
 }

@@ -1,0 +1,10 @@
+/** In a fleet under faults any call may fail, and its caller goes on. */
+import { Failure } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+
+/** Throws the error again if it is a bug. */
+export function requireCallError(error: unknown): undefined {
+  if ([NetworkError, RemoteRefusal, Failure].some((kind) => error instanceof kind)) return;
+  throw error;
+}

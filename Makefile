@@ -6,7 +6,7 @@ STAMP := node_modules/.current
 PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare fuzz lives fleet chaos test-kubernetes campaign check bench bench-smoke image release
+.PHONY: help install install-s3 install-clients install-kubernetes install-gitops install-long up down test coverage test-long test-packages test-java test-browser compare fuzz lives fleet chaos soak power-cuts test-kubernetes campaign check bench bench-smoke image release
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -37,7 +37,10 @@ coverage: $(STAMP) install-s3 ## which share of each component these tests run
 check: ## the gate: everything a change must pass (needs root)
 	@bash .ci/run
 
-test-long: $(STAMP) install-s3 install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
+test-long: $(STAMP) ## the long form, in shards; continues with what has not passed (ARGS='--table', ARGS='SHARD…', SEED=n)
+	@npm run -s test:long -- $(ARGS)
+
+install-long: install-s3 install-clients install-gitops
 	@test/grpc-clients/install rust
 	@test/opentelemetry/install
 	@tools/promtool source >/dev/null
@@ -45,7 +48,6 @@ test-long: $(STAMP) install-s3 install-clients install-gitops ## all long forms,
 	@test/browser/install
 	@test/logins/install >/dev/null
 	@test/kubernetes/cert-manager/install >/dev/null
-	@SEED=$(SEED) test/long
 
 install-s3:
 	@test/s3/install >/dev/null
@@ -91,6 +93,12 @@ chaos: $(STAMP) ## a broker group with controllers under every fault (about two 
 	@test/java/install
 	@npm run build
 	@GANTRY_STRIKES=$(or $(STRIKES),10) npm run chaos
+
+soak: $(STAMP) ## a secured cluster with all kinds of messages and random faults (needs root; two hours; ARGS='--minutes 3')
+	@npm run -s soak -- $(ARGS)
+
+power-cuts: $(STAMP) ## a broker on ext4 loses power 100 times in each flush mode (needs root; ARGS='--cuts 10 Sync')
+	@npm run -s power-cuts -- $(ARGS)
 
 test-kubernetes: $(STAMP) install-gitops ## the operator on a real Kubernetes (needs root)
 	@npm run image

@@ -182,7 +182,10 @@ export default defineConfig({
           name: 'architecture',
           // The memory bound of fuzzed parsers is slow with much garbage, so it is freed as usual.
           execArgv: workerFlags,
-          include: ['test/*.test.ts', 'test/{contract,outside-programs,sign-in,wire}/**/*.test.ts'],
+          include: [
+            'test/*.test.ts',
+            'test/{contract,outside-programs,shards,sign-in,soak,wire}/**/*.test.ts',
+          ],
           exclude: [...common.exclude, ...longClusters],
         },
       },

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formOf } from './form.ts';
+import { formOf, ownPart } from './form.ts';
 
 test.each([
   [{}, 'quick'],
@@ -14,3 +14,16 @@ test.each([
 test('a misspelt form is refused, so that it does not run the quick one', () => {
   expect(() => formOf({ GANTRY_FORM: 'lang' })).toThrow('not quick, gate, long');
 });
+
+test.each([1, 2, 3, 7, 12])('%d parts together have each item once', (count) => {
+  const all = [1, 2, 3, 4, 5, 6, 7];
+  const parts = Array.from({ length: count }, (_, index) => ownPart(all, `${index + 1}/${count}`));
+  expect(parts.flat()).toEqual(all);
+});
+
+test.each(['0/2', '3/2', '2', ''])(
+  'the part "%s" is refused, so that nothing is left out',
+  (part) => {
+    expect(() => ownPart([1], part)).toThrow('GANTRY_PART');
+  },
+);

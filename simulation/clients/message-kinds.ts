@@ -92,6 +92,8 @@ export interface Load {
 export class MessageKinds {
   /** Set it to stop sending. Transaction checks are still answered. */
   isOver = false;
+  /** Gets each message and each send-back that is acknowledged, by its name in `lost`. */
+  onAcknowledged: (name: string) => void = () => undefined;
   #asked = 0;
   #count = 0;
   #hasTopics = false;
@@ -138,9 +140,7 @@ export class MessageKinds {
       acknowledged: this.counts(),
       lost: [
         ...bodies.filter((body) => isWanted(body) && !seen.has(body)),
-        ...[...this.#returned]
-          .filter((body) => !seenAgain.has(body))
-          .map((body) => `${body}, handed back`),
+        ...[...this.#returned].filter((body) => !seenAgain.has(body)).map(handedBack),
       ],
       unwanted: [
         ...bodies.filter((body) => !isWanted(body) && seen.has(body)),
@@ -209,6 +209,7 @@ export class MessageKinds {
           bornTimestamp: clock.wallMs(),
         });
         this.#acknowledged.set(body, message);
+        this.onAcknowledged(body);
         // A third of the producers do not report the end of their transaction.
         if (place !== undefined && random.below(3) > 0) {
           this.#end(client, load.broker, {
@@ -288,7 +289,12 @@ export class MessageKinds {
     };
     await client.request(broker, brokerRequests.CONSUMER_SEND_MSG_BACK, { header });
     this.#returned.add(body);
+    this.onAcknowledged(handedBack(body));
   }
+}
+
+function handedBack(body: string): string {
+  return `${body}, handed back`;
 }
 
 /** The duplicates. */

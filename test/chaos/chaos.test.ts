@@ -3,7 +3,7 @@
  * skipped, undone or out of order. `npm run chaos` strikes with every fault again and again.
  */
 import { afterAll, expect, test } from 'vitest';
-import { isLong } from '../form.ts';
+import { isLong, ownPart } from '../form.ts';
 import { play, type Result } from './campaign.ts';
 import { diskFaults, losing } from './faults/disks.ts';
 import type { Fault } from './faults/fault.ts';
@@ -48,7 +48,7 @@ const results: Result[] = [];
 
 afterAll(() => console.log(table(results)));
 
-test.each((isLong ? await planAll() : planFew()).map((row) => [row.name, row] as const))(
+test.each((isLong ? ownPart(await planAll()) : planFew()).map((row) => [row.name, row] as const))(
   'the ledger balances: %s',
   async (name, { faults, expected, ...limits }) => {
     const { electionsMax = Infinity, replacedMsMax = Infinity, settledMsMax = Infinity } = limits;

@@ -1,5 +1,5 @@
 /** One server of the cluster: a real process that can be killed, frozen and started again. */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gantry, optionFile } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
@@ -8,7 +8,7 @@ import type { Host } from './network.ts';
 export type Options = Readonly<Record<string, string | number | boolean>>;
 
 export interface MemberParts {
-  readonly role: 'nameserver' | 'controller' | 'broker';
+  readonly role: 'nameserver' | 'controller' | 'broker' | 'proxy';
   readonly host: Host;
   readonly folder: string;
   readonly options: Options;
@@ -21,6 +21,12 @@ export interface Entry {
   readonly [fact: string]: unknown;
 }
 
+interface Run {
+  readonly process: Running;
+  /** What `takeLog` has left of its output. */
+  kept: Entry[];
+}
+
 export class Member implements AsyncDisposable {
   readonly host: Host;
   readonly folder: string;
@@ -29,8 +35,10 @@ export class Member implements AsyncDisposable {
   checkout: string | undefined;
   readonly #file: string;
   readonly #options: Options;
-  readonly #runs: Running[] = [];
-  readonly #deeds: Entry[] = [];
+  #runs: Run[] = [];
+  /** What `takeLog` has left of the runs that have ended. */
+  #earlier: Entry[] = [];
+  #deeds: Entry[] = [];
   #isFrozen = false;
 
   constructor({ role, host, folder, options }: MemberParts) {
@@ -40,33 +48,42 @@ export class Member implements AsyncDisposable {
     mkdirSync(folder, { recursive: true });
     const { address } = host;
     this.#options = { bindAddress: address, managementAddress: address, ...options };
-    this.#file = optionFile(`${folder}/${role}.conf`, this.#options);
+    this.#file = `${folder}/${role}.conf`;
+    this.configure({});
   }
 
   get name(): string {
     return this.host.name;
   }
 
+  /** Undefined while it does not run. */
+  get pid(): number | undefined {
+    return this.#run?.process.pid;
+  }
+
   /** From its next start on, it has these options besides its first ones. */
   configure(options: Options): void {
-    optionFile(this.#file, { ...this.#options, ...options });
+    const all = { ...this.#options, ...options };
+    if (this.role === 'proxy') writeFileSync(this.#file, JSON.stringify(all));
+    else optionFile(this.#file, all);
   }
 
   /** Starts the server, unless it runs. */
   start(): void {
     if (this.#run !== undefined) return;
     const { namespace } = this.host;
-    this.#runs.push(gantry([this.role, '-c', this.#file], { namespace }, this.checkout));
+    const process = gantry([this.role, '-c', this.#file], { namespace }, this.checkout);
+    this.#runs.push({ process, kept: [] });
   }
 
   async kill(): Promise<void> {
     this.#note('killed');
-    await this.#run?.stop('SIGKILL');
+    await this.#run?.process.stop('SIGKILL');
   }
 
   async restart(): Promise<void> {
     this.#note('restarted');
-    await this.#run?.stop('SIGTERM');
+    await this.#run?.process.stop('SIGTERM');
     this.start();
   }
 
@@ -96,7 +113,25 @@ export class Member implements AsyncDisposable {
 
   /** What this server has logged over all its starts, and then what was done to it. */
   log(): Entry[] {
-    return [...this.#runs.flatMap(entriesOf), ...this.#deeds];
+    return [...this.#earlier, ...this.#runs.flatMap(entriesOf), ...this.#deeds];
+  }
+
+  /**
+   * Returns the output since the last call. From then on `log` and `logNow` have only the newest entry
+   * with each message, so that they stay short for hours.
+   */
+  takeLog(): string {
+    const current = this.#run;
+    let text = '';
+    for (const run of this.#runs) {
+      const lines = run.process.takeLines();
+      text += lines;
+      run.kept = newestOfEach([...run.kept, ...entriesIn(lines)]);
+      if (run !== current) this.#earlier = newestOfEach([...this.#earlier, ...run.kept]);
+    }
+    this.#runs = current === undefined ? [] : [current];
+    this.#deeds = newestOfEach(this.#deeds);
+    return text;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -109,18 +144,18 @@ export class Member implements AsyncDisposable {
   }
 
   #signal(signal: NodeJS.Signals): void {
-    const run = this.#run;
+    const { pid } = this;
     try {
-      if (run !== undefined) process.kill(run.pid, signal);
+      if (pid !== undefined) process.kill(pid, signal);
     } catch (error) {
       // It has ended just now.
       if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
     }
   }
 
-  get #run(): Running | undefined {
+  get #run(): Run | undefined {
     const run = this.#runs.at(-1);
-    return run?.exit === undefined ? run : undefined;
+    return run?.process.exit === undefined ? run : undefined;
   }
 }
 
@@ -128,7 +163,16 @@ export async function killAll(members: readonly Member[]): Promise<void> {
   await Promise.all(members.map((member) => member.kill()));
 }
 
-function entriesOf({ output }: Running): Entry[] {
+function newestOfEach(entries: readonly Entry[]): Entry[] {
+  const newest = new Map(entries.map((entry) => [entry.msg, entry]));
+  return entries.filter((entry) => newest.get(entry.msg) === entry);
+}
+
+function entriesOf({ kept, process }: Run): Entry[] {
+  return [...kept, ...entriesIn(process.output)];
+}
+
+function entriesIn(output: string): Entry[] {
   return output
     .split('\n')
     .filter((line) => line.startsWith('{') && line.endsWith('}'))

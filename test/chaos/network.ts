@@ -34,7 +34,8 @@ export function loopback(names: readonly string[], subnet = '127.77.9'): Network
   };
 }
 
-const PREFIX = 'gantry-chaos-';
+/** A soak and a campaign can run at the same time. */
+const PREFIX = `gantry-chaos-${process.pid}-`;
 const HUB = `${PREFIX}hub`;
 
 function run(command: string): void {

@@ -1,4 +1,5 @@
 /** The results of a campaign as a table in Markdown, one line a fault. README.md explains the columns. */
+import { markdownTable } from '../report.ts';
 import type { Result, Strike } from './campaign.ts';
 
 type Column = (result: Result) => string | number;
@@ -32,8 +33,5 @@ const columns: Readonly<Record<string, Column>> = {
 };
 
 export function table(results: readonly Result[]): string {
-  const titles = Object.keys(columns);
-  const rows = results.map((result) => Object.values(columns).map((column) => column(result)));
-  const lines = [titles, titles.map(() => '---'), ...rows];
-  return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  return markdownTable(columns, results);
 }

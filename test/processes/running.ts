@@ -63,13 +63,24 @@ export class Running implements AsyncDisposable {
     });
   }
 
+  /** Throws if the process could not start: a signal to a stand-in such as -1 would reach all processes. */
   get pid(): number {
-    return this.#child.pid ?? -1;
+    const { pid } = this.#child;
+    if (pid === undefined) throw new Error(`Cannot start "${this.#command}"`);
+    return pid;
   }
 
   /** Standard output and error so far, in the order of arrival. */
   get output(): string {
     return this.#output;
+  }
+
+  /** Returns the whole lines of `output` and removes them from it, for a process that runs for hours. */
+  takeLines(): string {
+    const end = this.#output.lastIndexOf('\n') + 1;
+    const lines = this.#output.slice(0, end);
+    this.#output = this.#output.slice(end);
+    return lines;
   }
 
   get exit(): Exit | undefined {

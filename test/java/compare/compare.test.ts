@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
 import { brokerRequestStates } from '../../../tools/served-requests.ts';
-import { firstSeed, isLong } from '../../form.ts';
+import { firstSeed, isLong, ownPart } from '../../form.ts';
 import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
 import { knownDifferences } from './known-differences.ts';
@@ -54,7 +54,7 @@ const SHOWN_MAX = 10;
 const CRASHES_MAX = isLong ? 10 : 0;
 const LONG_MS = 6 * 3_600_000;
 
-const all = RELEASES.flatMap((release) =>
+const all = ownPart(RELEASES).flatMap((release) =>
   (['nameserver', 'broker'] as const).map((server) => ({ server, release })),
 );
 /** The short form takes each server from another release. */

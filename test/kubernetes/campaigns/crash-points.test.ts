@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isLong } from '../../form.ts';
+import { isLong, ownPart } from '../../form.ts';
 import { isMutation, type ProxiedRequest } from '../faults.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
@@ -15,7 +15,7 @@ import { snapshot } from './snapshot.ts';
 
 /** Number of points for each operation in the short form. */
 const SAMPLE = 1;
-const OPERATIONS = sample(operations, 2);
+const OPERATIONS = ownPart(sample(operations, 2));
 
 const REACHED_SHARE_MIN = 0.9;
 const RETRIES_MAX = 2;

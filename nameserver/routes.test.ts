@@ -405,8 +405,9 @@ describe('in a large cluster', () => {
   ])('each of %i groups has %i neighbours, and reaches all in %i steps', (count, asked, steps) => {
     const routes = new Routes(rules);
     for (let at = 0; at < count; at++) routes.register(member(at), 0);
-    for (const cluster of ['b', 'd'])
+    for (const cluster of ['b', 'd']) {
       routes.register(member(count, { cluster, brokerName: cluster }), 0);
+    }
     const neighboursOf = (name: string) => [...findNeighbours(routes, 'c', name).groups.keys()];
     let reached = new Set(['g9']);
     for (let step = 0; step < steps; step++) reached = new Set([...reached].flatMap(neighboursOf));

@@ -135,7 +135,8 @@ export class StandInElections {
 
   async #propose({ masterEpoch, syncStateSet: before, syncStateSetEpoch }: GroupState) {
     const syncStateSet = this.#findMembers();
-    if (syncStateSet.toSorted().join() === before.toSorted().join()) return;
+    const hasNewMember = syncStateSet.some((id) => !before.includes(id));
+    if (!hasNewMember && syncStateSet.length === before.length) return;
     const laggingMax = Math.max(0, syncStateSet.length - COPIES);
     const { ownId: masterBrokerId } = this.#broker;
     const header = { ...this.#registration.header, masterBrokerId, masterEpoch, laggingMax };

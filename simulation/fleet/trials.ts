@@ -121,8 +121,9 @@ export class Trials {
       await Promise.all(groups.map((group) => this.#load.probe(group)));
       const kind = isReal ? 'real groups' : 'groups of stand-ins';
       const seconds = this.#secondsSince(startMs);
-      if (groups.length > 0)
+      if (groups.length > 0) {
         this.#report(`s until all ${kind} serve after the zone fails`, seconds);
+      }
     };
     await fleet.simulation.settle(Promise.all([probe(true), probe(false)]));
     for (const server of fleet.serversIn(zone)) this.#soon(() => server.start());

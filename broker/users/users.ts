@@ -233,9 +233,9 @@ export class Users {
   saving(): () => void {
     const { keyIds } = this;
     return () => {
-      const [spare = []] = this.savedKeyIds;
-      this.savedKeyIds = [keyIds, spare];
-      this.isUnsaved ||= spare.some((id) => !keyIds.includes(id));
+      const [former = []] = this.savedKeyIds;
+      this.savedKeyIds = [keyIds, former];
+      this.isUnsaved ||= former.some((id) => !keyIds.includes(id));
     };
   }
 

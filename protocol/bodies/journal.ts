@@ -87,7 +87,7 @@ function entriesOf<T>(value: Shape<T>) {
 export const journalRecord = body({
   /** The records from here to the one with `endsSnapshot` name every key that exists. */
   beginsSnapshot: maybe(bool),
-  /** Like `beginsSnapshot`, up to `endsSpare` and without the queues. These messages have the flag 1. */
+  /** Begins a repair snapshot, which has no queues and ends at `endsSpare`. Its messages have the flag 1. */
   beginsSpare: maybe(bool),
   /** These topics were deleted with their messages and offsets. */
   deletedTopics: maybe(listOf(text)),

@@ -1,5 +1,4 @@
 /** A store with priorities, group attributes and suspended messages goes to RocketMQ 5.5 and back. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import { PopClient } from '../../simulation/mod.ts';
@@ -10,6 +9,7 @@ import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { createTopic, send } from './pending.ts';
 
+const GET_MAX_OFFSET = 30;
 const UPDATE_GROUP = 200;
 const GET_GROUP = 352;
 const HOUR_MS = 3_600_000;
@@ -49,7 +49,8 @@ async function leave({ address }: BrokerProcess, topic: string): Promise<void> {
   }
   expect(queues).toEqual(['1', '3', '0', '2', '3']);
   // RocketMQ's queues get a message a moment after its answer.
-  await sleep(1000);
+  const lastQueue = { code: GET_MAX_OFFSET, fields: { topic, queueId: 3 } };
+  await expect.poll(async () => (await wire.success(lastQueue)).fields['offset']).toBe('2');
   const popClient = popClientOf(wire, topic);
   for (const first of await popClient.pop({ bornTime: Date.now(), maxMsgNums: 1 })) {
     expect(await popClient.change(first, SUSPENDED_MS, true)).not.toBe(first);

@@ -2,7 +2,7 @@
  * Runs the steps of the manual with volume snapshots. No storage driver is there: a copy of the
  * volume's folder, taken while its broker stands still, is what a driver's snapshot would be.
  */
-import { mkdirSync, rmSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Admin, Consumer, Producer } from '../../../client/mod.ts';
@@ -42,8 +42,6 @@ spec:
   brokerSets: [{ name: main, replicas: 1, storage: { size: 1Gi }, update: { settle: 1s } }]
 `;
 const PAGE = 'copying-stores';
-/** Brokers save offsets every five seconds. */
-const OFFSETS_SAVED_MS = 6000;
 
 let world: World;
 
@@ -106,6 +104,20 @@ async function runSteps(steps: string): Promise<void> {
   await new Running(['sh', '-ec', steps], { cwd: world.scratch.path, env }).done();
 }
 
+async function volumePathOf(cluster: string): Promise<string> {
+  const claim = await world.require('persistentvolumeclaims', `data-${cluster}-main-0-0`);
+  const volume = await world.api.find(`/api/v1/persistentvolumes/${claim['spec'].volumeName}`);
+  return volume?.['spec'].local.path as string;
+}
+
+/** The sum of the group's offsets in the broker's file. Brokers save it every five seconds. */
+async function countSavedCommits(cluster: string, group: string): Promise<number> {
+  const [file = ''] = globSync(`${await volumePathOf(cluster)}/**/config/consumerOffset.json`);
+  const row = new RegExp(`"payments@${group}":\\s*\\{([^}]*)`).exec(readFileSync(file, 'utf8'));
+  const offsets = row?.[1]?.match(/(?<=:\s*)\d+/g) ?? [];
+  return offsets.reduce((sum, offset) => sum + Number(offset), 0);
+}
+
 /** Runs the steps, and does the work of a storage driver meanwhile. */
 async function takeSnapshot(cluster: string): Promise<string> {
   const name = `${cluster}-main-0`;
@@ -114,9 +126,7 @@ async function takeSnapshot(cluster: string): Promise<string> {
     async () => (await world.api.find(`${SNAPSHOTS}/${name}`)) !== undefined,
     () => 'no snapshot is wanted',
   );
-  const claim = await world.require('persistentvolumeclaims', `data-${name}-0`);
-  const volume = await world.api.find(`/api/v1/persistentvolumes/${claim['spec'].volumeName}`);
-  const path = volume?.['spec'].local.path as string;
+  const path = await volumePathOf(cluster);
   const [node] = world.nodes;
   const broker = node?.pid(`${name}-0`) ?? 0;
   const copy = snapshotOf(`${node?.folder}/${node?.name}/volumes`, name);
@@ -142,7 +152,7 @@ test('a new cluster of another name has the messages, topics and offsets of a sn
   }
   await send('orders', FIRST);
   expect(await consumed('orders', 'readers', FIRST)).toEqual(FIRST);
-  await sleep(OFFSETS_SAVED_MS);
+  await expect.poll(() => countSavedCommits('orders', 'readers')).toBe(FIRST.length);
   await send('orders', LATER);
   await takeSnapshot('orders');
   await send('orders', ['too late']);

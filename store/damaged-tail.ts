@@ -1,9 +1,11 @@
 /**
- * The unconfirmed end of a log, from the first damaged record that a start has found there. This tail
- * may have been acknowledged, and the other logs may be damaged too. But replicas cannot copy past
- * damage. So the tail is repaired as far as other brokers have copies, and only the rest is cut.
+ * The unconfirmed end of a log, from the first damaged record that was found at startup. Senders may
+ * have got acknowledgements for this tail, and the logs of the other brokers may be damaged too. But
+ * replicas cannot copy past damage. So the tail is repaired as far as other brokers have copies, and
+ * only the rest is cut.
  *
- * Its records are not registered for dispatch. While it `isOpen`, nothing may be appended or confirmed.
+ * The tail's records are not registered for dispatch. While `isOpen` is true, nothing may be appended
+ * or confirmed.
  */
 import type { Timer } from '../runtime/mod.ts';
 import { requireDiskError } from './files/store-error.ts';

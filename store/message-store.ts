@@ -27,9 +27,9 @@ import type { Retention, RetentionHold } from './retention/retention.ts';
 import type { StoreOptions } from './store-options.ts';
 import { StoredMessages } from './stored-messages.ts';
 
-/** If more than this is appended but not written, the next append writes it first. */
+/** If more than this many bytes are staged, the next append writes them first. */
 export const STAGED_BYTES_MAX = 8 * 1024 * 1024;
-/** The same limit for copied records, so that a replica that catches up stays within its log's tail. */
+/** The same limit for copied records. It keeps a catching-up replica within its in-memory tail. */
 const COPIED_BYTES_MAX = 512 * 1024;
 
 export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords'> {
@@ -42,21 +42,19 @@ export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords
   /** Store time of the oldest message; undefined if there is none. */
   readonly earliestStoreTimestamp: number | undefined;
   readonly diskRatio: number;
-  /** Number of failed attempts, since the start, to remove expired files. */
+  /** Number of failed attempts to remove expired files since the store was opened. */
   readonly cleanFailures: number;
   readonly isWritable: boolean;
   readonly wasCrash: boolean;
   /** True after a crash, unless RocketMQ or version 0.1 has opened the store since. */
   readonly wasOwnCrash: boolean;
-  /**
-   * False if RocketMQ wrote the store last, or if this program stopped before its first checkpoint.
-   */
+  /** False if RocketMQ wrote the store last, or if Gantry stopped before its first checkpoint. */
   readonly wasOurs: boolean;
-  /** The file was missing at the start: the store is new, or somebody has removed it. */
+  /** Whether the checkpoint file was missing at startup: the store is new, or the file was removed. */
   readonly lacksCheckpoint: boolean;
-  /** At the start the log lacked, or may have lacked, first files that no master had given up. */
+  /** Whether the log's first files were, or may have been, missing at startup though not expired. */
   readonly lacksStart: boolean;
-  /** The last files of the log were missing at the start, or its end was damaged. */
+  /** Whether the last files of the log were missing at startup, or the log's end was damaged. */
   readonly lacksLastFiles: boolean;
 }
 
@@ -74,10 +72,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   #isDeclined = false;
   #needsRecovery = false;
 
-  /**
-   * Opens the store in `options.folder`, which is created if missing. Throws `StoreError` and
-   * `DiskError`.
-   */
+  /** Opens or creates the store in `options.folder`. Throws `StoreError` and `DiskError`. */
   static async open(runtime: StoreRuntime, options: StoreOptions): Promise<MessageStore> {
     return new MessageStore(await openParts(runtime, options));
   }
@@ -130,7 +125,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return logOffset(this.#confirmOffset);
   }
 
-  /** A start after a crash adds the messages from here on to their queues again. */
+  /** Log offset from which recovery after a crash adds the messages to their queues again. */
   get checkpointEnd(): number {
     return Math.max(0, this.#writeBehind.durableEnd);
   }
@@ -159,7 +154,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return !this.#isFenced && !this.parts.guard.isFull && !this.#isClosed;
   }
 
-  /** Whether the disk refuses messages, whatever the owner has decided. */
+  /** Whether the store refuses messages because of the disk, whether it is fenced or not. */
   get isFull(): boolean {
     return this.parts.guard.isFull;
   }
@@ -169,7 +164,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return !this.#isFenced && this.parts.guard.hasRoom && !this.#isClosed;
   }
 
-  /** Refuses appends or accepts them again. Decided by the owner, independently of the disk. */
+  /** Makes the store refuse appends, or accept them again, whatever the state of the disk. */
   fence(isFenced: boolean): void {
     this.#isFenced = isFenced;
   }
@@ -192,7 +187,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     else this.parts.appender.append(input, output);
   }
 
-  /** Lets the log of an empty store begin at `offset`. Its messages are copied from there on. */
+  /** Makes the log of an empty store begin at `offset`, from which a replica copies its master. */
   beginAt(offset: number): void {
     const { dispatch, log } = this.parts;
     assert(log.appendedEnd === 0, 'an empty log');
@@ -212,13 +207,13 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   appendRecords(bytes: Buffer, start: number, end: number): number {
     const { copier, guard, log } = this.parts;
     if (log.stagedBytes > COPIED_BYTES_MAX) this.#writeStaged();
-    // The memory of written records may be used again.
+    // Register the copied records before their memory is reused, which is possible once written.
     if (log.stagedBytes === 0) copier.register();
     if (!guard.hasRoom || this.#isClosed) return start;
     return copier.copy(bytes, start, end);
   }
 
-  /** Like `appendRecords` for the blank at the end of a file, of which only the first bytes count. */
+  /** Like `appendRecords`, for the blank record at the end of a file. `head` is its first bytes. */
   appendBlank(head: DataView): boolean {
     const { copier, guard } = this.parts;
     if (!guard.hasRoom || this.#isClosed) return false;
@@ -231,7 +226,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     if (this.isWritable) this.parts.appender.keepTogether(bytes);
   }
 
-  /** Undoes the appends of this turn from `from` on, for instance of half a batch. */
+  /** Undoes this turn's appends from `from` on, for instance those of an incomplete batch. */
   rollBack(from: LogOffset): void {
     changeState(() => {
       const { appender, log, dispatch } = this.parts;
@@ -292,9 +287,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   /**
-   * Gives the topic's queues the `ends`, by queue id, that they had on the master at the confirmed log
-   * offset `at`. Empty `ends` mean that the topic was deleted there. Returns false if a queue must be
-   * repaired or confirmed first; ask again later. Throws `DiskError`.
+   * Makes the topic's queues end where they ended on the master at the confirmed log offset `at`.
+   * `ends` is keyed by queue id, and is empty if the master had deleted the topic. Returns false if a
+   * queue must be repaired or confirmed first; call again later. Throws `DiskError`.
    */
   alignQueues(name: string, ends: ReadonlyMap<number, number>, at: number): boolean {
     assert(at < this.#confirmOffset, 'a confirmed record to align queues with');
@@ -324,8 +319,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   /**
-   * Like `removeTopic`, if no record of the log says so. Recovery would bring back the messages
-   * after the checkpoint, and rebuild the queues that its extents name. So a checkpoint follows at once.
+   * Like `removeTopic`, for a removal that is not recorded in the log. Requests a checkpoint at once.
+   * Otherwise recovery would bring back the topic's latest messages, and rebuild its queues from the
+   * extents.
    */
   removeTopicDurably(name: string): void {
     changeState(() => {
@@ -344,7 +340,6 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   // Housekeeping
 
-  /** Current usage of the disks. */
   get disks(): StoreDisks {
     return this.parts.guard.measure();
   }
@@ -397,12 +392,12 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     });
   }
 
-  /** Call it if something could not be saved. The next start then recovers as after a crash. */
+  /** Makes the next start recover as after a crash. Call it if something could not be saved. */
   requireRecovery(): void {
     this.#needsRecovery = true;
   }
 
-  /** Closes a store that the broker refuses to serve. For the next start, `wasOurs` is false. */
+  /** Closes a store that the broker refuses to serve. The next start assumes RocketMQ wrote it last. */
   async decline(): Promise<void> {
     this.#isDeclined = true;
     await this.close();
@@ -455,7 +450,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     await this.close();
   }
 
-  /** Makes queues and index durable, unless recovery is quicker. Returns whether it did. */
+  /** Makes queues and index durable, unless recovery would be quicker. Returns whether they are. */
   async #finish(): Promise<boolean> {
     const isFinished = this.#isDeclined || this.#writeBehind.shouldFinish;
     if (isFinished) this.#writeBehind.finishNow();

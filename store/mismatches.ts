@@ -26,8 +26,8 @@ export function findMismatches(disk: Disk, options: StoreOptions): string[] {
 }
 
 /**
- * RocketMQ never removes the last file of its log. So queues without a log mean a wrong path, or a
- * disk that is not mounted. For a store that Gantry wrote last, recovery knows more.
+ * Reports queues without a log. RocketMQ never removes the last file of its log, so the path is wrong
+ * or a disk is not mounted. If Gantry wrote the store last, recovery makes a better check.
  */
 export function findMissingLog(disk: Disk, options: StoreOptions): string | undefined {
   const checkpoint = `${options.folder}/checkpoint`;
@@ -61,7 +61,7 @@ function queueFolders(disk: Disk, options: StoreOptions): string[] {
   );
 }
 
-/** RocketMQ opens such files without a complaint, so they stay after a change of the options. */
+/** Finds index files of the wrong size. RocketMQ accepts them, so they outlive a change of options. */
 function findIndexMismatch(disk: Disk, options: StoreOptions): string | undefined {
   if (!options.isIndexed) return undefined;
   const { index } = storeFolders(options);
@@ -75,7 +75,7 @@ function findIndexMismatch(disk: Disk, options: StoreOptions): string | undefine
   return mismatch && `${mismatch}. Stop RocketMQ and remove ${index}: Gantry builds it again`;
 }
 
-/** All files of a kind have one size, so the first file that is not empty stands for all. */
+/** Checks only the first non-empty file, because all files of a kind have the same size. */
 function findOtherSize(
   disk: Disk,
   folders: readonly string[],

@@ -9,13 +9,13 @@ type OnArrival = (queue: ConsumeQueue) => void;
 export interface StoreObserver {
   /** If it is set, `onArrival` is called only for the queues of this topic. */
   readonly topic?: string;
-  /** The queue has new confirmed messages. Called once per round, however many there are. */
+  /** Called when a queue has new confirmed messages: once per dispatch, however many there are. */
   readonly onArrival?: OnArrival;
-  /** The light queue has a new confirmed message. Called for each message. */
+  /** Called for each new confirmed message of a light queue. */
   readonly onLightArrival?: (name: string) => void;
-  /** A watermark has changed. */
+  /** Called when a watermark has changed. */
   readonly onWatermark?: () => void;
-  /** Messages from `from` on are not stored: they could not be written, or the log was cut. */
+  /** Called when the messages from `from` on are lost: their write failed, or the log was cut. */
   readonly onLost?: (from: LogOffset) => void;
 }
 

@@ -157,7 +157,7 @@ async function requireUsable(runtime: StoreRuntime, options: StoreOptions): Prom
 /** The resources to release if the store cannot be opened. */
 type Held = Pick<StoreParts, 'lock' | 'background'>;
 
-/** `committed`: if this log has just been a DLedger log, how far RocketMQ had committed it. */
+/** If the log was just converted from DLedger, `committed` is how far RocketMQ had committed it. */
 function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, committed = 0) {
   const [{ clock, disk, log: logger }, { folder, startsAsReplica }] = [runtime, options];
   const startedMs = clock.monotonicMs();
@@ -179,7 +179,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
   if (dispatch.lastRecord < 0) dispatch.lastRecord = lastRecordOf(found, dispatch.end);
-  // Reports wrong settings at the start, not at the first message.
+  // Open some queues, so that wrong settings are reported at startup, not at the first message.
   queues.openFirst();
   const writer = new RecordWriter(options.storeHost, options.bodyBytesMax);
   const expiry = new ExpiryClock(runtime, folder, () => dispatch.lastTimestamp);
@@ -288,8 +288,8 @@ function openFiles(
   checkpoint.reserve();
   const extents = new Extents(files, `${folder}/gantry-extents`, options.consumeQueueFileBytes);
   if (checkpoint.point !== undefined) extents.load();
-  // These can differ even without the file `abort`: the extents were written, but the checkpoint
-  // was not.
+  // Extents and checkpoint can differ even if `abort` is missing: the extents were written, but the
+  // checkpoint was not.
   const isUnfinished = extents.log !== undefined && extents.log.end !== checkpoint.point?.logOffset;
   const wasCrash = hasAbort(disk, folder) || isUnfinished;
   // If the extents say what the log must hold, a short last file without messages does no harm.
@@ -340,7 +340,7 @@ function openFilesEnd(
   return filesEnd;
 }
 
-/** A member of a DLedger group copies the files that it lacks. */
+/** Refuses a log with a missing folder, except in a DLedger group, where missing files are copied. */
 function requireWholeFolders(
   disk: Disk,
   options: StoreOptions,
@@ -414,10 +414,7 @@ function openIndex(
   return isIndexed ? new MessageIndex(deps, folder, size) : undefined;
 }
 
-/**
- * The log's files. They have their own set of unsynced folders, because their names are made
- * durable one by one.
- */
+/** Opens the log's files. They track their own unsynced folders, as each name is synced singly. */
 function openLogSegments(
   runtime: StoreRuntime,
   options: StoreOptions,
@@ -445,7 +442,7 @@ function openLog(
 ): CommitLog {
   const { end, hasLeftovers, isCutAtDamage, isRebuilt, skipped, start } = recovered;
   if (isCutAtDamage) runtime.log.warn(CUT_AT_DAMAGE, { from: end });
-  // An unconfirmed record may be on no other broker, so a broker with an intact log is a better master.
+  // Note the loss: no other broker may have the unconfirmed record, so prefer an intact log as master.
   const hasGap = options.confirmBy && skipped.some(({ from }) => from >= files.confirmedEnd);
   if (isCutAtDamage || hasGap || recovered.registeredEnd < end) files.filesEnd.noteLoss();
   const leftoversEnd = saveLeftovers(runtime, files, end);

@@ -20,7 +20,7 @@ export type DamageCounts = Readonly<
 export class RawLog {
   readonly #parts: StoreParts;
   readonly #records: RecordReader;
-  /** The last record that only a scan could find. */
+  /** Log offset of the last record, if a scan was needed to find it. */
   #scannedRecord = -1;
 
   constructor(parts: StoreParts) {
@@ -31,8 +31,8 @@ export class RawLog {
   }
 
   /**
-   * The bytes of the log from `offset` on, unchanged: `bytes` of them, or fewer at the end of the
-   * written log. Give them back once they are sent. After a `DiskError` their repair has begun.
+   * Lends `bytes` unchanged bytes of the log from `offset` on, or fewer at the end of the written log.
+   * Give them back once they are sent. If this throws `DiskError`, the repair of the bytes has begun.
    */
   lend(offset: number, bytes: number): ZeroCopyBytes {
     const lent = new ZeroCopyBytes();
@@ -57,7 +57,7 @@ export class RawLog {
     return cold.loads(ranges, done);
   }
 
-  /** Another broker copies this log. From now on, its records are sealed, verified and repaired. */
+  /** Notes that another broker copies this log. New records are then sealed, verified and repaired. */
   noteCopies(): void {
     if (!this.#parts.log.segments.hasCopies) this.#protect();
   }
@@ -72,7 +72,7 @@ export class RawLog {
     this.#parts.writer.sealedBytesMax = this.#parts.log.segments.fileBytes - BLANK_BYTES;
   }
 
-  /** The counts since the start. */
+  /** The damage found since the store was opened. */
   get damageCounts(): DamageCounts {
     const { log, patrol } = this.#parts.repair;
     return { ...log.counts, ...patrol.counts, lostBytes: log.lostBytes };
@@ -99,17 +99,17 @@ export class RawLog {
     return this.#parts.repair.log.storeTimeOf(offset);
   }
 
-  /** Like `check`, for the next record that a replica needs. The replica must get past even a lost one. */
+  /** Like `check`, for the next record that a replica needs. It must get past even a lost record. */
   prepareCopy(offset: number): boolean {
     this.#parts.repair.log.neededAt = offset;
     return this.check(offset);
   }
 
-  /** Whether the newest record waits for its repair. Its content cannot be trusted then. */
+  /** Whether the newest record waits for its repair, so that its content cannot be trusted. */
   get endsInDamage(): boolean {
     const { dispatch, log, repair } = this.#parts;
     const last = dispatch.pending.newestStart ?? dispatch.lastRecord;
-    // After a cut, only an earlier record may be known.
+    // After a cut, the last known record may not be the last record in the log.
     const from = this.#isLastRecord(last) ? last - ENTRY_HEADER_BYTES : log.writtenEnd - 1;
     const start = Math.max(from, log.minOffset);
     return repair.log.request(start, log.writtenEnd - start);
@@ -120,7 +120,7 @@ export class RawLog {
     return this.#records.storeTimeOf(this.#parts.log.minOffset);
   }
 
-  /** Like `findRecord` of the store, but it also finds padding. For comparing two logs. */
+  /** Like the store's `findRecord`, but also finds padding. It is used to compare two logs. */
   findRecord(offset: number): Buffer | undefined {
     return this.#parts.repair.log.findRecord(offset);
   }
@@ -148,7 +148,7 @@ export class RawLog {
     return this.#parts.log.segments.pathOf(fileStart);
   }
 
-  /** Where the records begin in the file that contains `offset`; reads the whole file. */
+  /** The log offsets of all records in the file that contains `offset`. It reads the whole file. */
   recordStarts(offset: number): number[] {
     const { segments, writtenEnd } = this.#parts.log;
     const file = segments.startFor(offset);
@@ -160,7 +160,7 @@ export class RawLog {
     return starts;
   }
 
-  /** The log offsets of the messages that are not in their queue yet, and whether to wait for more. */
+  /** The log offsets of the queue's pending messages, and whether a repair may bring more. */
   pendingRecords(queue: ConsumeQueue): { starts: number[]; awaitsRepair: boolean } {
     const { dispatch, log, recovered, repair } = this.#parts;
     const [name, count] = [Buffer.from(queue.topic.name), queue.nextOffset - queue.maxOffset];
@@ -177,7 +177,7 @@ export class RawLog {
     };
     const end = log.writtenEnd;
     const options = { until: end, validEnd: end, rejectsChanged: request, onDamage: request };
-    // The dispatch has passed the records that were damaged at the start.
+    // Also search from the first record that was damaged at startup, because dispatch has passed it.
     for (const from of [dispatch.end, Math.min(dispatch.end, recovered.skipped[0]?.from ?? end)]) {
       if (found.starts.length >= count) break;
       found.starts = [];
@@ -198,7 +198,7 @@ export class RawLog {
     }
   }
 
-  /** Returns `offset` if the log can be cut there: a record or damage begins, or the log ends. */
+  /** Returns `offset` if the log can be cut there: at its end, or where a record or damage begins. */
   boundaryAt(offset: number): LogOffset | undefined {
     const isIntact = this.#records.isBoundary(offset);
     return isIntact || this.#parts.repair.log.beginsDamage(offset) ? logOffset(offset) : undefined;
@@ -239,15 +239,15 @@ export class RawLog {
     return this.skipHeader(file) > file;
   }
 
-  /** This search reads whole files. */
+  /** Finds where each term begins. This reads whole files. */
   findTerms(): Term[] {
     const { segments, writtenEnd } = this.#parts.log;
     return findTerms(segments, writtenEnd);
   }
 
   /**
-   * Later appends are entries of this term. If the log ends with plain records, a blank is staged:
-   * as in RocketMQ, entries begin in a new file. Returns where the term begins.
+   * Makes later appends entries of this term, and returns where the term begins. If the log ends with
+   * plain records, stages a blank record first, because entries begin in a new file, as in RocketMQ.
    */
   beginTerm(term: number): number {
     const { appender, copier, log } = this.#parts;
@@ -258,7 +258,7 @@ export class RawLog {
     return log.appendedEnd;
   }
 
-  /** Tells RocketMQ that all of a DLedger log is committed, and in the queues. */
+  /** Tells RocketMQ that the whole DLedger log is committed and dispatched. */
   async saveCommitted(): Promise<void> {
     const { dledger } = this.#parts;
     const last = dledger && this.lastEntry();

@@ -16,7 +16,7 @@ export class Append {
   flag = 0;
   /** The two address bits (0x10, 0x20) are set by the store. */
   sysFlag = 0;
-  /** The halves of `bornTimestamp`. */
+  /** The high and the low 32 bits of `bornTimestamp`. */
   bornTimestampHigh = 0;
   bornTimestampLow = 0;
   /** The IPv4 address as 32 bits; not read when `bornAddress6` is set. */
@@ -26,37 +26,34 @@ export class Append {
   bornPort = 0;
   reconsumeTimes = 0;
   preparedTransactionOffset = 0;
-  /** Number of messages in the body if it is a batch, for topics with batches only; otherwise 0. */
+  /** Number of messages in the body if the body is a batch for a BatchCQ topic; otherwise 0. */
   messages = 0;
   body: Buffer = EMPTY;
   bodyStart = 0;
   bodyEnd = 0;
-  /** `name 0x01 value 0x02 …`, the last 0x02 may be missing. */
+  /** The properties, as `name 0x01 value 0x02 …`. The last 0x02 may be missing. */
   properties: Buffer = EMPTY;
   propertiesStart = 0;
   propertiesEnd = 0;
-  /**
-   * The span is the content of a JSON string with checked escapes; it is unescaped while it is
-   * copied.
-   */
+  /** Whether `properties` has JSON escapes (already validated). The store unescapes them. */
   arePropertiesEscaped = false;
-  /** Stored after the span; must end with 0x02. */
+  /** More properties, stored after `properties`. They must end with 0x02. */
   extraProperties: Buffer = EMPTY;
   /**
-   * Set if `extraProperties` may contain names that the store or `reserved` looks for; otherwise
-   * they are not parsed.
+   * Whether to parse `extraProperties`. Set it if they may contain a property that the store needs or
+   * that is in `reserved`.
    */
   scansExtraProperties = false;
-  /** Value of the `UNIQ_KEY` to add when the message has none; empty: add none. */
+  /** The `UNIQ_KEY` to add if the message has none. If this is empty, no key is added. */
   missingUniqueKey: Buffer = EMPTY;
   missingUniqueKeyStart = 0;
   missingUniqueKeyEnd = 0;
-  /** A message that has one of these properties is not stored: status `reserved`. */
+  /** A message with one of these properties is not stored, and gets the status `reserved`. */
   reserved: PropertyNames | undefined = undefined;
-  /** The message is a copy of a logged message: the size limits, which may have changed, do not apply. */
+  /** Whether this is a copy of a stored message. Copies ignore the size limits, which may change. */
   isCopy = false;
 
-  /** Any value the producer sent, so all 64 bits may be in use. */
+  /** The producer may send any value, so all 64 bits are kept. */
   set bornTimestamp(value: Int64) {
     if (typeof value === 'number') {
       this.bornTimestampHigh = Math.floor(value / TWO_32);
@@ -74,11 +71,11 @@ export type AppendStatus =
   | 'notWritable'
   /** The owner of the store refuses messages. */
   | 'fenced'
-  /** Too many messages wait for confirmation, or damage found at the start waits for its repair. */
+  /** Too many messages wait for confirmation, or damage found at startup is not repaired yet. */
   | 'busy'
   /** The message has a property named in `Append.reserved`: use the slow path. */
   | 'reserved'
-  /** The topic was removed after the handle was looked up. */
+  /** The topic was removed after the caller had looked it up. */
   | 'topicRemoved'
   | 'topicTooLong'
   | 'bodyTooLarge'
@@ -88,16 +85,13 @@ export type AppendStatus =
 /** The result of an append. The fields from `logOffset` on are valid only if `status` is `stored`. */
 export class Appended {
   status: AppendStatus = 'notWritable';
-  /** With `reserved`: the message's own properties, so that nobody must unescape them again. */
+  /** If the status is `reserved`: the message's properties, already unescaped. */
   readonly properties: PropertyList = new PropertyList();
   logOffset: LogOffset = logOffset(0);
   logEnd: LogOffset = logOffset(0);
   queueOffset: QueueOffset = queueOffset(0);
   storeTimestamp = 0;
-  /**
-   * The position of the value of `UNIQ_KEY`; start equals end if there is none. Valid until
-   * `commit`.
-   */
+  /** The buffer and range of the `UNIQ_KEY` value (empty if there is none). Valid until `commit`. */
   uniqueKey: Buffer = EMPTY;
   uniqueKeyStart = 0;
   uniqueKeyEnd = 0;
@@ -107,7 +101,7 @@ export class Appended {
   traceEnd = 0;
   /** False if the sender asked with `WAIT=false` not to wait for disks or replicas. */
   waits = true;
-  /** True if the sender asked that the message is stored once, however often it is sent. */
+  /** True if the sender asked to store the message only once, even if it is sent several times. */
   isIdempotent = false;
   isSharded = false;
 

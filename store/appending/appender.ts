@@ -43,15 +43,15 @@ export class Appender {
   readonly #writer: RecordWriter;
   readonly #memory: AppenderParts['memory'];
   readonly #light: LightQueues['feed'];
-  /** A message with its offsets in light queues. */
+  /** A reused copy of the input message, with its light queue offsets added. */
   readonly #lightInput = new Append();
   readonly #position = new RecordPosition();
   readonly #properties: RecordProperties;
   /** Store time of this turn's messages; 0 before the first one. */
   #turnMs = 0;
-  /** Store time never goes back, even if the clock does. */
+  /** The latest store time. Store times never go back, even if the clock does. */
   #lastMs: number;
-  /** Only in a DLedger log. */
+  /** Set only for a DLedger log. */
   #headers: EntryHeaders | undefined;
 
   constructor(
@@ -69,13 +69,13 @@ export class Appender {
     this.#lastMs = lastTimestamp;
   }
 
-  /** From now on, each record is an entry of a DLedger log. */
+  /** Makes the appender write each following record as an entry of a DLedger log. */
   useHeaders(headers: EntryHeaders): void {
     this.#headers = headers;
     this.#writer.headerBytes = ENTRY_HEADER_BYTES;
   }
 
-  /** The start of the header if a staged record is at `offset`; otherwise `offset`. */
+  /** If a record with a DLedger header is staged at `offset`, the header's start; else `offset`. */
   startOf(offset: number): number {
     const memory = this.#headers && this.#log.findInMemory(offset, ENTRY_HEADER_BYTES);
     const isRecord = memory !== undefined && isRecordAt(memory.view, offset - memory.start, offset);
@@ -87,9 +87,7 @@ export class Appender {
     this.#turnMs = 0;
   }
 
-  /**
-   * Records copied from another broker were stored at `storeMs`: later appends must not be older.
-   */
+  /** Notes the store time of records copied from another broker. Later appends are never older. */
   noteTime(storeMs: number): void {
     this.#lastMs = Math.max(this.#lastMs, storeMs);
   }
@@ -144,7 +142,7 @@ export class Appender {
     }
   }
 
-  /** The message just encoded in `chunk`, with its light queue offsets added; undefined if it has them. */
+  /** Adds light queue offsets to the message just encoded. Returns undefined if it has them already. */
   #withLightOffsets(input: Append, { name }: StoredTopic, { buffer }: Chunk): Append | undefined {
     if (input === this.#lightInput) return undefined;
     const { propertiesStart, end } = this.#writer;
@@ -160,7 +158,7 @@ export class Appender {
     return changed;
   }
 
-  /** A batch is one record; its properties say which queue offsets it occupies. */
+  /** Appends a batch as one record. Its properties say which queue offsets the batch occupies. */
   #appendBatch(input: Append, topic: StoredTopic, output: Appended): void {
     assert(topic.hasBatches, `${topic.name} to take batches`);
     const { pending } = this.#dispatch;
@@ -204,7 +202,7 @@ export class Appender {
     const writer = this.#writer;
     const { headerBytes, scan, size, sysFlag } = writer;
     const place = hasQueueOffset(sysFlag) ? queue.nextOffset++ : 0;
-    // Delays are measured exactly: the time at the start of a long turn would be too early.
+    // Delayed messages need the exact time. The time at which a long turn began would be too early.
     const isExact = topic.isDelayTopic || topic.isTimerTopic || input.isCopy;
     if (this.#turnMs === 0 || isExact) this.#turnMs = this.#now();
     writer.stamp(chunk, place, this.#turnMs);

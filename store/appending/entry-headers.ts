@@ -5,7 +5,7 @@ import type { Chunk } from '../log/log-tail.ts';
 export class EntryHeaders {
   readonly #findLast: () => EntryPosition | undefined;
   readonly #position: { index: number; readonly term: number };
-  /** The end of the last entry. If the log ends elsewhere, it was cut or has a new file. */
+  /** Log offset after the last entry. If the log ends elsewhere, it was cut or has a new file. */
   #end = -1;
 
   constructor(term: number, findLast: () => EntryPosition | undefined) {
@@ -13,7 +13,7 @@ export class EntryHeaders {
     this.#position = { index: -1, term };
   }
 
-  /** Writes the header at the end of `chunk`, for the entry of `bytes` that is encoded there. */
+  /** Writes the header of the entry of size `bytes` that was just encoded at the end of `chunk`. */
   write({ start, used, view }: Chunk, bytes: number): void {
     const position = this.#position;
     if (start + used !== this.#end) position.index = this.#findLast()?.index ?? -1;

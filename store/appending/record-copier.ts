@@ -16,9 +16,9 @@ export interface RecordCopierParts {
   readonly replay: Replay;
   /** How many more messages may wait for confirmation. */
   readonly room: () => number;
-  /** Records were registered; the newest was stored at `newestMs`. */
+  /** Called after records were registered. `newestMs` is the store time of the newest record. */
   readonly onRegistered: (newestMs: number) => void;
-  /** The copied record that ends at `end` may be damaged. */
+  /** Called if the copied record that ends at `end` may be damaged. */
   readonly onSuspect: (end: number) => void;
 }
 
@@ -30,7 +30,7 @@ export class RecordCopier {
   /** The first `#count` records are copied but not yet registered. The objects are reused. */
   readonly #copied: ScannedRecord[] = [];
   #count = 0;
-  /** The offset of the last record that was refused for its seal. */
+  /** Log offset of the last record that was refused because it did not match its checksum. */
   #refused = -1;
 
   constructor(parts: RecordCopierParts) {
@@ -52,7 +52,7 @@ export class RecordCopier {
     }
   }
 
-  /** Appends one blank, or the records that go into one chunk, which need only one copy. */
+  /** Appends one blank record, or as many records as fit into one chunk, with a single copy. */
   #copyRun(bytes: Buffer, view: DataView, start: number, end: number): number {
     const { log, room } = this.#parts;
     const countMax = Math.min(COPIED_MAX, room());
@@ -77,7 +77,7 @@ export class RecordCopier {
     }
   }
 
-  /** Returns the end of the blank at `at`, or `at` if a part of the blank has not arrived. */
+  /** Appends the blank record at `at` and returns its end. Returns `at` if it is incomplete. */
   #copyWholeBlank(view: DataView, at: number, end: number): number {
     const blankEnd = at + this.#requireBlank(sizeAt(view, at));
     if (blankEnd > end) return at;
@@ -85,7 +85,7 @@ export class RecordCopier {
     return blankEnd;
   }
 
-  /** Appends a blank record or a filler, of which `view` has only the first bytes. */
+  /** Appends a blank record or a filler. `view` holds only its first bytes. */
   copyBlank(view: DataView): void {
     this.#requireBlank(sizeAt(view, 0));
     this.#parts.log.roll(isFillerAt(view, 0));
@@ -112,7 +112,10 @@ export class RecordCopier {
     );
   }
 
-  /** Refuses a changed record once, so that the master repairs it. If it comes again, no copy is better. */
+  /**
+   * Refuses a record with a wrong checksum once, so that the master repairs it. If the record comes
+   * again, it is accepted, because no better copy exists.
+   */
   #admitSuspect({ end, isChanged, start }: ScannedRecord): void {
     if (isChanged && start !== this.#refused) {
       this.#refused = start;

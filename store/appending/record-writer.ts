@@ -40,7 +40,7 @@ const LOOP_COPY_BYTES = 24;
 
 const HOST_BYTES_4 = 8;
 const HOST_BYTES_6 = 20;
-/** Size of all fixed fields, and of the bytes that may be added to the message's own. */
+/** Maximum size of the fixed fields, plus the bytes that the store may add to a message. */
 const FIXED_BYTES_MAX = RECORD.bornHost + 2 * HOST_BYTES_6 + BEFORE_BODY_BYTES + 32 + SEAL_BYTES;
 
 export class RecordWriter {
@@ -49,15 +49,14 @@ export class RecordWriter {
   readonly #hostFlag: number;
   /** May be changed at any time. */
   bodyBytesMax: number;
-  /** Room that is left before each record, for the header of an entry. */
+  /** Number of bytes left free before each record, for the header of a DLedger entry. */
   headerBytes = 0;
-  /** A record gets a seal if it then has at most this size, with its header. With 0, no record does. */
+  /** Maximum size of a record with header and seal. Larger records get no seal. 0 turns seals off. */
   sealedBytesMax = 0;
-  /** Size of the last record. */
   size = 0;
   /** System flags of the last record, with the address bits. */
   sysFlag = 0;
-  /** Where in its chunk the last record's properties begin and end, without its seal. */
+  /** Start and end of the last record's properties in its chunk, not counting the seal. */
   propertiesStart = 0;
   end = 0;
   #storeTimestampAt = 0;
@@ -122,7 +121,7 @@ export class RecordWriter {
     this.size = this.sealedBytesMax === 0 ? size : this.#reserveSeal(chunk) - start;
     view.setInt32(start, this.size);
     view.setInt32(start + RECORD.magic, isLong ? MAGIC_V2 : MAGIC_V1);
-    // Last, because the properties may be a reason not to store the message.
+    // Copy the body last, because the properties may cause the message to be refused.
     this.#bodyAt = bodyAt;
     this.#bodyCrc = copyBody(input, buffer, bodyAt);
     view.setInt32(start + RECORD.bodyCrc, maskCrc(this.#bodyCrc));
@@ -143,7 +142,7 @@ export class RecordWriter {
     writeViewLong(view, this.#storeTimestampAt, storeTimestamp);
   }
 
-  /** The last step: writes the seal, if there is room for one. It does not read the body again. */
+  /** Writes the seal if room was reserved for it. Call this last. It does not read the body again. */
   seal({ buffer, start: chunkStart, used, view }: Chunk): void {
     const start = used + this.headerBytes;
     const end = start + this.size;
@@ -157,7 +156,7 @@ export class RecordWriter {
       .write(chunkStart + start, headerSum, crc, bodyAt + bodyBytes);
   }
 
-  /** Returns the end of the record. A message at a size limit is stored without a seal. */
+  /** Reserves room for the seal unless that would exceed a size limit. Returns the record's end. */
   #reserveSeal({ buffer, used, view }: Chunk): number {
     const start = this.propertiesStart;
     const end = terminate(buffer, start, this.end) + SEAL_BYTES;
@@ -183,7 +182,7 @@ export class RecordWriter {
     return at + this.#host.length;
   }
 
-  /** Writes the properties and their length at `at`; records where the record ends. */
+  /** Writes the properties and their length at `at`, and sets `end` to the end of the record. */
   #writeProperties(input: Append, chunk: Chunk, at: number): AppendStatus {
     const { buffer, view } = chunk;
     const start = at + 2;
@@ -255,8 +254,8 @@ function terminate(buffer: Buffer, start: number, end: number): number {
 }
 
 /**
- * Copies the body; returns its checksum. Creating a view costs as much as a small copy, so one view
- * is used for both.
+ * Copies the body and returns its checksum. One buffer view serves both steps, because creating a view
+ * costs as much as a small copy.
  */
 function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number): number {
   if (bodyEnd - bodyStart <= LOOP_COPY_BYTES) {

@@ -21,7 +21,9 @@ import type { IndexMark } from '../index/message-index.ts';
 
 const FILE_BYTES = 4096;
 const JAVA_BYTES = 40;
-/** This field is not covered by the CRC, because earlier versions compute the CRC without it. */
+/**
+ * Position of RocketMQ 5.5's sixth field. Our CRC omits it, to stay compatible with earlier versions.
+ */
 const JAVA_OFFSET_AT = 40;
 const OURS = 64;
 const MAGIC = 0x474e_5452;
@@ -44,7 +46,7 @@ const AHEAD_MS_MAX = 366 * 24 * 3_600_000;
 /** Everything below `logOffset` is durable. */
 export interface DurablePoint {
   readonly logOffset: number;
-  /** Number of topic folders at that time. */
+  /** Number of topic folders when the checkpoint was written. */
   readonly topics: number;
   /** Absent when there was no index file. */
   readonly index: IndexMark | undefined;
@@ -62,7 +64,7 @@ export class Checkpoint {
   readonly #file: OpenFile;
   readonly #bytes: Buffer = Buffer.alloc(FILE_BYTES);
 
-  /** False if the file was missing, truncated or damaged, and can tell nothing. */
+  /** False if the file was missing, truncated or damaged, so that its values are unusable. */
   readonly isWhole: boolean;
 
   constructor(disk: Disk, path: string, wallMs: number, mode: 'create' | 'read' = 'create') {
@@ -88,7 +90,7 @@ export class Checkpoint {
     return { path: this.#file.path, position: 0, bytes: OURS_END };
   }
 
-  /** Messages stored up to this time are durable everywhere but in the index. */
+  /** Messages stored up to this time are durable in log and queues, but maybe not in the index. */
   get trustedMs(): number {
     return Math.max(0, Math.min(this.#long(0), this.#long(8)) - MARGIN_MS);
   }
@@ -101,12 +103,12 @@ export class Checkpoint {
     return this.#long(32);
   }
 
-  /** Store time of the newest message that the log or a queue is known to have. */
+  /** Store time of the newest message that is known to be in the log or in a queue. */
   get newestMs(): number {
     return Math.max(this.#long(0), this.#long(8));
   }
 
-  /** Our part, if no other program has written the file since. */
+  /** Gantry's part of the file. Undefined if another program has written the file since. */
   get point(): DurablePoint | undefined {
     const bytes = this.#bytes;
     if (bytes.readInt32BE(OURS) !== MAGIC || bytes.readInt32BE(CRC_AT) !== this.#crc()) {
@@ -131,8 +133,8 @@ export class Checkpoint {
   }
 
   /**
-   * Call it before `abort` is written. RocketMQ leaves its sixth number at 0 after a short run, and
-   * earlier releases always do. Everything below `durableEnd` is durable.
+   * Fills in RocketMQ's sixth field if it is 0, as it is after a short run of RocketMQ, and always with
+   * earlier releases. Everything below `durableEnd` must be durable. Call this before writing `abort`.
    */
   completeForRocketmq(durableEnd: number): void {
     if (this.#long(JAVA_OFFSET_AT) > 0 || this.#long(0) === 0) return;
@@ -159,7 +161,7 @@ export class Checkpoint {
     this.#file.write(bytes.subarray(0, OURS_END), 0);
   }
 
-  /** Removes our part: the next start treats the store as last written by another broker. */
+  /** Removes Gantry's part, so the next start assumes that RocketMQ wrote the store last. */
   clearPoint(): void {
     this.#bytes.fill(0, OURS, OURS_END);
     this.#file.write(this.#bytes.subarray(0, OURS_END), 0);
@@ -179,8 +181,8 @@ export class Checkpoint {
   }
 
   /**
-   * With `enableAcceleratedRecovery`, RocketMQ does not start after a crash if it finds a log time
-   * beside offset 0. Without the time it scans the log from its beginning, which is what 0 means.
+   * For offset 0, also clears the log time, so that RocketMQ scans the log from its beginning.
+   * Otherwise RocketMQ with `enableAcceleratedRecovery` would not start after a crash.
    */
   #setJavaOffset(logOffset: number): void {
     writeLong(this.#bytes, logOffset, JAVA_OFFSET_AT);
@@ -200,7 +202,7 @@ export class Checkpoint {
   }
 }
 
-/** Whether this program, and not RocketMQ, wrote the checkpoint at `path` last. */
+/** Whether Gantry, and not RocketMQ, was the last to write the checkpoint at `path`. */
 export function isCheckpointOurs(disk: Disk, path: string): boolean {
   if (!disk.exists(path)) return false;
   const checkpoint = new Checkpoint(disk, path, Number.POSITIVE_INFINITY, 'read');

@@ -1,10 +1,10 @@
 /**
- * Files and folders of queues and index that were written but not yet synced, so that a power
- * failure could lose the changes.
+ * Files and folders of queues and index that were written but not yet synced, so that a power failure
+ * could lose the changes.
  *
- * Invariant: a changed file stays recorded, here or where it was changed, until its sync has ended.
- * A sync covers everything recorded at its start: first the files, then the folders that contain
- * their names.
+ * Invariant: a changed file stays recorded, in this class or in the component that changed the file,
+ * until its sync has ended. A sync covers everything recorded at its start: first the files, then the
+ * folders that contain their names.
  */
 import type { BackgroundDisk } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
@@ -23,7 +23,7 @@ export interface DirtyFilesParts {
 /** Callbacks of a background sync. Neither is called after `stop`. */
 interface Ended {
   readonly done: () => void;
-  /** A file could not be opened. The remaining files are synced the next time. */
+  /** Called if a file could not be opened. The next sync covers the remaining files. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -44,12 +44,11 @@ export class DirtyFiles {
     return this.#syncing.length + memory.unsynced.size + (index?.unsynced.size ?? 0);
   }
 
-  /** Starts no more syncs, except by `syncNow`. */
+  /** Stops starting background syncs. `syncNow` still works. */
   stop(): void {
     this.#isStopped = true;
   }
 
-  /** Syncs everything and blocks meanwhile. */
   syncNow(): void {
     const { files } = this.#parts;
     this.#take();

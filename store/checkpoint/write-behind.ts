@@ -2,16 +2,14 @@
  * Writes the in-memory entries of queues and index, a little at a time. From time to time it makes
  * everything durable and updates the checkpoint.
  *
- * A pass hands the queues that had new entries when it began to the `QueueWriter`, and waits for it.
- * A round makes a checkpoint. It takes
- * a snapshot of dispatch (`checkpoint-snapshot.ts`), makes a pass, writes the index, waits until
- * the log is flushed up to the snapshot, and syncs every changed file and folder
- * (`dirty-files.ts`). Only then does it save the snapshot in the checkpoint.
+ * A pass gives the `QueueWriter` all queues that have new entries, and waits until they are written. A
+ * round makes a checkpoint. It takes a snapshot of dispatch (`checkpoint-snapshot.ts`), makes a pass,
+ * writes the index, waits until the log is flushed up to the snapshot, and syncs every changed file and
+ * folder (`dirty-files.ts`). Only then does it save the snapshot in the checkpoint.
  *
- * The small writes of a round block, so the pages that they change are loaded first.
+ * A round makes some small blocking writes, so it first loads the pages that these writes change.
  *
- * Passes and rounds ignore changes made after their start; otherwise they would never end under
- * load.
+ * Passes and rounds ignore changes made after their start; otherwise they would never end under load.
  */
 
 import {
@@ -33,35 +31,35 @@ import {
 } from './checkpoint-snapshot.ts';
 import { DirtyFiles, type DirtyFilesParts } from './dirty-files.ts';
 
-/** How long entries are only in memory. */
+/** How long new entries stay in memory before they are written. */
 const WRITE_DELAY_MS = 200;
 /**
  * The pause between two passes or rounds grows with the number of changed queues. So each write has
- * many entries, and the syncs of a round, at 0.2 ms of CPU a file, take about a tenth of a core.
+ * many entries, and syncing (0.2 ms of CPU per file) takes about a tenth of a core.
  */
 const PAUSE_MS_PER_QUEUE = 2;
 /** Delay between two slices of the same task. */
 const SLICE_DELAY_MS = 1;
-/** Delay between two looks at the writer. */
+/** Interval at which the queue writer's progress is checked. */
 const POLL_DELAY_MS = 10;
 const RETRY_DELAY_MS = 1000;
 /** Size of a slice: small enough not to delay messages noticeably. */
 const SLICE_QUEUES = 128;
 const SLICE_MS = 1;
-/** A pass pauses while the writer has this many queues, because queues with full rings come first. */
+/** A pass pauses while this many queues wait in the writer. Queues with full rings have priority. */
 const BACKLOG_MAX = 2 * BATCH_QUEUES;
 const SLICE_EXTENTS = 256;
 const SLICE_INDEX_BYTES = 128 * 1024;
-/** After this much new log a round starts, even if the interval has not passed. */
+/** A round starts after the log has grown by this many bytes, even before the interval ends. */
 const ROUND_BYTES = 256 * 1024 * 1024;
 /**
- * With many changed queues, the limit is this many bytes for each queue. Recovery reads that much
- * of the log in the time that a round needs to sync one file.
+ * If many queues have changed, the limit is this many bytes per queue instead of `ROUND_BYTES`.
+ * Recovery reads this much log in the time that a round needs to sync one file.
  */
 const ROUND_BYTES_PER_QUEUE = 64 * 1024;
 /**
- * Limits for a stop. Syncing this many files takes some seconds, and so does recovering this many
- * bytes of the log.
+ * Limits for the last round, when the store stops. Syncing this many files takes a few seconds, and so
+ * does recovering this many bytes of the log.
  */
 const LAST_FILES_MAX = 4096;
 const RECOVERED_BYTES_MAX = 1024 * 1024 * 1024;
@@ -71,7 +69,7 @@ export interface WriteBehindParts extends SnapshotParts, DirtyFilesParts {
   readonly background: BackgroundDisk;
   readonly log: CommitLog;
   readonly guard: { readonly hasRoom: boolean };
-  /** A start must scan skipped records again, until their queues know them. */
+  /** The next start must scan skipped records again, unless they have been added to their queues. */
   readonly repair: { readonly skipped: { readonly areOpen: boolean } };
   readonly onFailure: (error: DiskError) => void;
 }
@@ -88,16 +86,18 @@ export class WriteBehind {
   /** The pass has ended when the writer has finished this many requests. */
   #passCount = 0;
   #nextPassMs = 0;
-  /** The round whose pages are loaded. */
+  /** The snapshot of the round whose pages have been loaded. */
   #loaded: CheckpointSnapshot | undefined;
   /** Log offset in the checkpoint. */
   #durable: number;
   /** Rounds follow each other without a pause until a synced checkpoint has this log offset. */
   #wantedEnd = 0;
   #syncedEnd: number;
-  /** Counts of requests: all, those made before the current round, and those before the last whole round. */
+  /**
+   * Number of checkpoint requests: in total, before the current round, before the last finished round.
+   */
   readonly #requests = { made: 0, begun: 0, served: 0 };
-  /** Whether a round waits for the disk, which then calls back. */
+  /** Whether a round is waiting for a callback from the disk. */
   #isSyncing = false;
   #isStopped = false;
 
@@ -112,7 +112,7 @@ export class WriteBehind {
     this.#syncedEnd = this.#durable;
   }
 
-  /** Log offset up to which a start after a crash relies on the files. */
+  /** Log offset up to which recovery after a crash trusts the files. */
   get durableEnd(): number {
     return this.#durable;
   }
@@ -135,7 +135,7 @@ export class WriteBehind {
 
   get isCheckpointRequested(): boolean {
     if (this.#requests.served < this.#requests.made) return true;
-    // The log may have been cut meanwhile.
+    // The log may have been cut since the request.
     return Math.max(0, this.#syncedEnd) < Math.min(this.#wantedEnd, this.#parts.log.appendedEnd);
   }
 
@@ -144,7 +144,6 @@ export class WriteBehind {
     this.#round = undefined;
   }
 
-  /** Stops writing. */
   stop(): void {
     this.#isStopped = true;
     this.#dirtyFiles.stop();
@@ -155,8 +154,8 @@ export class WriteBehind {
   }
 
   /**
-   * Whether a stop should call `finishNow`. With tens of thousands of changed queues that takes
-   * minutes, whereas the next start recovers them from the log in a second.
+   * Whether to call `finishNow` when the store stops. For tens of thousands of changed queues it takes
+   * minutes, whereas the next start recovers the queues from the log in a second.
    */
   get shouldFinish(): boolean {
     const { dispatch, memory, repair } = this.#parts;
@@ -330,8 +329,8 @@ export class WriteBehind {
   }
 
   /**
-   * Writes the extents. The log is already on disk up to there. On a full disk the old extents
-   * remain, and the next start sees that they do not belong to the checkpoint.
+   * Writes the extents. The log that they refer to is already on disk. If the disk is full, the old
+   * extents remain, and the next start sees that they do not match the checkpoint.
    */
   #writeExtents(): void {
     const { extents, memory } = this.#parts;

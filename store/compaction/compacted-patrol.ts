@@ -1,6 +1,6 @@
 /**
  * Reads all compacted files again and again, slowly, as `repair/log-patrol.ts` reads the log. The
- * patrol is an ordinary reader: the queue notes the damage that a read meets, and is then repaired.
+ * patrol is an ordinary reader: if a read finds damage, the queue notes that and is repaired.
  *
  * The patrol's position is a queue offset, so the files may be replaced or cut between two reads.
  */
@@ -12,7 +12,7 @@ import { compactedOf } from './compacted-topic.ts';
 import { endOf } from './rewrite.ts';
 import { Job, type JobParts, type Work, whenLoaded } from './work.ts';
 
-/** A smaller read counts as this much, so that many small queues are read slowly too. */
+/** Each read counts as at least this many bytes, so that many small queues are read slowly too. */
 const READ_BYTES_MIN = 64 * 1024;
 
 interface Unread {
@@ -27,7 +27,7 @@ export class CompactedPatrol {
   readonly #bytesPerSecond: number;
   /** The queues that are left in this pass. The last queue is being read. */
   #unread: Unread[] = [];
-  /** The bytes that may be read now; negative during a pause. */
+  /** Number of bytes that may be read now. It is negative during a pause. */
   #allowedBytes = 0;
   #job: Job | undefined;
 

@@ -1,5 +1,5 @@
 /**
- * The compacted files of one queue, kept in step with the queue in the log.
+ * The compacted files of one queue, kept consistent with the queue's messages in the log.
  *
  * Invariants: the files have only messages that are or were on disk in the log. `copiedEnd` is not
  * after the end of the queue. Unless the queue `lacksKeys`, `copiedEnd` is not before the first message
@@ -20,7 +20,7 @@ import { endOf, offsetOf, rewrite } from './rewrite.ts';
 import { salvage } from './salvage.ts';
 import { type Job, runNow, type Work, whenLoaded } from './work.ts';
 
-/** New files leave this share of the disk free, for the log. */
+/** Share of the disk that new compacted files must leave free for the log. */
 const FREE_RATIO_MIN = 0.02;
 
 export interface QueueParts extends PairsParts {
@@ -41,16 +41,16 @@ type Fill = (write: WriteRecords) => Work<QueueState>;
 export class CompactedQueue {
   readonly queue: ConsumeQueue;
   job: Job | undefined;
-  /** Whether the other brokers were asked in vain for the messages that the queue lacks. */
+  /** Whether other brokers were asked for the queue's missing messages, but could not supply them. */
   isLackAccepted = false;
   readonly #parts: QueueParts;
   readonly #path: string;
   readonly #folders: QueueFolders;
   readonly #pairs: FilePairs;
   #state = NEW_STATE;
-  /** `torn`: a change has ended midway, so the files must be loaded again. */
+  /** `torn` means that a change was interrupted, so the files must be loaded again. */
   #knowledge: 'none' | 'torn' | 'loaded';
-  /** The start of the log for which the queue's `minOffset` is exact. */
+  /** The start offset that the log had when the queue's `minOffset` was last known to be exact. */
   #logMin = -1;
 
   constructor(parts: QueueParts, queue: ConsumeQueue, wasCrash: boolean) {
@@ -62,13 +62,13 @@ export class CompactedQueue {
     this.#knowledge = wasCrash ? 'torn' : 'none';
   }
 
-  /** Throws `DiskError`, as do all members that use the state. */
+  /** Throws `DiskError`. So does every member that uses the state. */
   get state(): QueueState {
     if (this.#knowledge !== 'loaded') this.#load();
     return this.#state;
   }
 
-  /** Whether readers of messages that have left the log must wait, as another broker may have more. */
+  /** Whether reads of messages that have left the log must wait for a copy from another broker. */
   get awaitsCopy(): boolean {
     return this.state.lacksKeys && !this.isLackAccepted && this.#parts.log.segments.hasCopies;
   }
@@ -86,7 +86,7 @@ export class CompactedQueue {
     return queue.minOffset;
   }
 
-  /** Like `logStart`, but too high if in doubt. Only records from here on may leave the files. */
+  /** Like `logStart`, but never too low. Only records from this offset on may be cut from the files. */
   get #sureLogStart(): number {
     const { logStart, queue } = this;
     if (this.#isInLog(logStart)) return logStart;
@@ -105,7 +105,7 @@ export class CompactedQueue {
     return first < queue.maxOffset ? queue.logOffsetOf(first) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether a compaction is worth its writes, or some uncompacted messages have left the log. */
+  /** Whether to compact: it is worth the writes, or uncompacted messages have left the log. */
   get isDue(): boolean {
     const { cleanEnd, isDamaged } = this.state;
     if (isDamaged || cleanEnd >= this.#pairs.end) return false;
@@ -113,13 +113,13 @@ export class CompactedQueue {
     return dirtyBytes > 0 && (3 * dirtyBytes >= this.bytes || cleanEnd < this.logStart);
   }
 
-  /** Some records from `from` on; empty at the end. Undefined while the files are damaged. */
+  /** Reads some records from `from` on. Returns none at the end, and undefined if files are damaged. */
   read(from: number, recordsMax?: number): Buffer[] | undefined {
     if (this.state.isDamaged) return undefined;
     return this.#attempt(() => this.#pairs.read(from, recordsMax));
   }
 
-  /** Makes files and queue agree at a start, which may follow a crash, a restore or RocketMQ. */
+  /** Makes files and queue consistent at startup: after a crash, a restore or a run of RocketMQ. */
   open(hasRocketmqCrashed: boolean): void {
     if (hasRocketmqCrashed) this.#save({ isDamaged: true });
     const { queue } = this;
@@ -133,7 +133,7 @@ export class CompactedQueue {
     if (!this.#matchesLog()) this.remove();
   }
 
-  /** Call it after the queue was cut, and before the log is. */
+  /** Cuts the files to match the queue. Call it after cutting the queue and before cutting the log. */
   followCut(): void {
     this.job?.cancel();
     const { copiedEnd, reliedEnd } = this.state;
@@ -149,7 +149,7 @@ export class CompactedQueue {
     removeCompacted(this.#parts, this.#parts.root, this.#path);
   }
 
-  /** Copies the messages that are on disk in the log. */
+  /** Copies new messages from the log to the files, as far as the log is on disk. */
   *copy(): Work {
     const { queue } = this;
     const { files, log, sizes, source } = this.#parts;
@@ -179,7 +179,7 @@ export class CompactedQueue {
     else this.#state = { ...this.#state, copiedEnd: next };
   }
 
-  /** In several passes, if the keys do not fit into the table. */
+  /** Compacts the files. This takes several passes if the keys do not fit into the table. */
   *compact(): Work {
     const { guard, tableBytesMax } = this.#parts;
     const freeRatio = guard.isShared() ? 1 - guard.nearlyFullRatio : FREE_RATIO_MIN;
@@ -228,7 +228,7 @@ export class CompactedQueue {
     if (copiedEnd > this.queue.nextOffset) this.restartAt(copiedEnd);
   }
 
-  /** Lets the queue, which has no message in the log, go on at `end`. With 0 its files are removed. */
+  /** Sets the next offset of a queue with no message in the log to `end`. 0 removes its files. */
   restartAt(end: number): void {
     const { queue } = this;
     assert(this.#hasLeftLog, 'no message in the log of a queue that jumps');
@@ -237,7 +237,7 @@ export class CompactedQueue {
     this.#parts.extents.restart(queue);
   }
 
-  /** `logStart` alone is not enough: a power cut may have zeroed the queue's first entries. */
+  /** Whether no message is in the log. Checks more than `logStart`: a power cut may zero entries. */
   get #hasLeftLog(): boolean {
     const { lastRecord, maxOffset, nextOffset } = this.queue;
     if (this.logStart === nextOffset) return true;
@@ -279,14 +279,15 @@ export class CompactedQueue {
     }
     const { end } = this.#pairs;
     const state = { ...NEW_STATE, reliedEnd: end, ...saved };
-    // An empty queue with a clean part was removed by hand: compaction never removes the last record.
+    // If the files are empty but the state has a clean part, someone has removed the files by hand.
+    // Compaction never removes the last record.
     const isGone = !isDamaged && end === 0 && state.cleanEnd > 0;
     const copiedEnd = Math.max(state.copiedEnd, end);
     this.#state = isGone ? NEW_STATE : { ...state, copiedEnd, isDamaged };
     this.#knowledge = 'loaded';
   }
 
-  /** False for the files of a former topic with this name. */
+  /** Returns false if the files belong to an earlier topic with the same name. */
   #matchesLog(): boolean {
     const { end } = this.#pairs;
     if (end <= this.logStart || end > this.queue.maxOffset) return true;
@@ -296,7 +297,7 @@ export class CompactedQueue {
     return new KeptRecord().read(last).view.storeTimestamp === timeMs;
   }
 
-  /** The log still has the replaced messages from its start on. Older messages are gone. */
+  /** Cuts the files so that the messages in the log are copied again. Older replaced ones are lost. */
   #copyAgain(reason: string): void {
     const logStart = this.#sureLogStart;
     if (logStart > 0) this.#noteLack(reason, {});
@@ -326,7 +327,7 @@ export class CompactedQueue {
     this.#state = state;
   }
 
-  /** Undefined if `read` finds damage. */
+  /** Calls `read`. Returns undefined if `read` finds damage. */
   #attempt<T>(read: () => T): T | undefined {
     try {
       return read();

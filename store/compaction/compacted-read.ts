@@ -16,12 +16,12 @@ import { KeptRecord } from './kept-record.ts';
 import { offsetOf } from './rewrite.ts';
 
 /**
- * A message that has left the log gets a log offset beyond any log. It is this number plus the
- * message's place in its topic: 12 bits of queue id, and 40 bits of queue offset.
+ * A message that has left the log gets an artificial log offset, larger than any real one: this number
+ * plus 12 bits of queue id and 40 bits of queue offset.
  */
 const BEYOND_LOG = 2 ** 52;
 const OFFSETS_PER_QUEUE = 2 ** 40;
-/** The log offset for a queue id or queue offset that does not fit these bits. */
+/** The log offset given to a message whose queue id or queue offset does not fit into those bits. */
 const NOWHERE = Number.MAX_SAFE_INTEGER;
 
 const shown = new KeptRecord();
@@ -37,7 +37,7 @@ export function filesEndOf(compacted: CompactedQueue): number {
   return Math.min(end, compacted.queue.maxOffset);
 }
 
-/** Returns false if the messages are to be read from the log. */
+/** Reads from the compacted files. Returns false if the caller must read from the log instead. */
 export function readCompacted(
   compacted: CompactedQueue,
   query: QueueQuery,
@@ -74,7 +74,7 @@ export function readCompacted(
   return true;
 }
 
-/** The message at `offset`, if the files serve it and still have it. `damaged`: ask again later. */
+/** The message at `offset`, if it is served from the files. `damaged` means: try again later. */
 export function findCompacted(
   compacted: CompactedQueue,
   offset: number,
@@ -86,14 +86,14 @@ export function findCompacted(
   return record && offsetOf(record) === offset ? withLogOffset(compacted, record) : undefined;
 }
 
-/** Undefined unless `logOffset` belongs to a message that has left the log. */
+/** Decodes the artificial log offset of a message that has left the log; undefined for others. */
 export function placeOf(logOffset: number): { queueId: number; offset: number } | undefined {
   if (logOffset < BEYOND_LOG || logOffset >= NOWHERE) return undefined;
   const place = logOffset - BEYOND_LOG;
   return { queueId: Math.floor(place / OFFSETS_PER_QUEUE), offset: place % OFFSETS_PER_QUEUE };
 }
 
-/** Undefined while a hole may be a message that a repair brings back. */
+/** Reads records. Returns undefined while messages may be missing that a repair can bring back. */
 function readWhole(compacted: CompactedQueue, from: number, recordsMax?: number) {
   const mustWait = compacted.awaitsCopy && from < compacted.logStart;
   return mustWait ? undefined : compacted.read(from, recordsMax);
@@ -113,7 +113,7 @@ function statusOf(found: Buffer[] | undefined, taken: Buffer[]): QueueRead['stat
   return taken.length > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE';
 }
 
-/** Clients name a message by its log offset when they send it back, so the offset must not be wrong. */
+/** Gives the record its correct log offset, which clients use when they send the message back. */
 function withLogOffset({ logStart, queue }: CompactedQueue, record: Buffer): Buffer {
   const offset = offsetOf(record);
   const logOffset =

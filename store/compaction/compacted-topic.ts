@@ -1,4 +1,4 @@
-/** A compacted topic: its queues begin at offset 0 for ever, and have holes. */
+/** A compacted topic. Its queues always begin at offset 0, and have holes. */
 import type { ConsumeQueue, TopicCleanup } from '../queues/consume-queue.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import { CompactedQueue, type QueueParts } from './compacted-queue.ts';
@@ -57,7 +57,7 @@ export class CompactedTopic implements TopicCleanup {
     this.queueOf(queue).remove();
   }
 
-  /** Stops all work on its files. */
+  /** Stops all work on the topic's files. */
   close(): void {
     for (const { job } of this.#queues.values()) job?.cancel();
     this.#topic.cleanup = undefined;

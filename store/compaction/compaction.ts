@@ -2,8 +2,8 @@
  * Compacted topics (docs/adr/0036-compacted-topics.md). Their messages are stored like all others, and
  * copied from the log into files of each queue, where only the newest message of each key stays.
  *
- * Two jobs run at a time: one copies, and one rewrites files. A store without such a topic has no
- * timer and no file for this.
+ * Two jobs run at a time: one copies, and one rewrites files. A store without compacted topics has no
+ * timer and no files for compaction.
  */
 
 import {
@@ -33,7 +33,7 @@ import { listCompacted, removeCompacted } from './queue-folders.ts';
 import { Job, type JobParts, runNow, type Work } from './work.ts';
 
 const TICK_MS = 1000;
-/** After each read of another broker or a backup, files and log stay as they are for this long. */
+/** After another broker or a backup has read the files, nothing is removed for this long. */
 const LENT_MS = 20_000;
 
 type StoreRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
@@ -61,9 +61,9 @@ export interface CompactionParts {
 export interface CompactionFacts {
   readonly topic: string;
   readonly bytes: number;
-  /** Messages that only the log has so far. */
+  /** Number of messages that are not yet copied from the log. */
   readonly uncopied: number;
-  /** Queues that lack old messages, or wait for a repair. */
+  /** Number of queues that lack old messages or wait for a repair. */
   readonly incompleteQueues: number;
 }
 
@@ -75,7 +75,7 @@ interface Lane {
 }
 
 export class Compaction {
-  /** Counted since the start. */
+  /** Totals since the store was opened. */
   readonly counts = { compactions: 0, failures: 0 };
   /** Called when a queue turns out to lack old messages. */
   onLack: () => void = () => undefined;
@@ -99,7 +99,7 @@ export class Compaction {
   #lentUntilMs = 0;
   #isClosed = false;
 
-  /** Call it after recovery, and before `abort` is written: it notes a crash of RocketMQ. */
+  /** Call it after recovery and before `abort` is written, so that it can detect a RocketMQ crash. */
   constructor(runtime: StoreRuntime, options: CompactionOptions, parts: CompactionParts) {
     const root = `${options.folder}/compaction`;
     this.#runtime = runtime;
@@ -147,12 +147,11 @@ export class Compaction {
     return this.#topics.size > 0;
   }
 
-  /** The queues of all compacted topics. */
   get all(): CompactedQueue[] {
     return [...this.#topics.values()].flatMap(({ queues }) => queues);
   }
 
-  /** The topic is compacted from now on. */
+  /** Makes the topic a compacted topic, unless it is one already. */
   use(name: string): CompactedTopic {
     const known = this.#topics.get(name);
     if (known !== undefined) return known;
@@ -182,17 +181,17 @@ export class Compaction {
     this.#topics.delete(name);
   }
 
-  /** Call it after the queues were cut, and before the log is. Throws `DiskError`. */
+  /** Cuts the files to match the queues, before the log is cut. Throws `DiskError`. */
   followCut(): void {
     for (const compacted of this.all) compacted.followCut();
   }
 
-  /** From this offset on, the log has the only copy of some messages. Even a full disk keeps that part. */
+  /** Log offset from which some messages are not copied yet. This part stays even on a full disk. */
   get neededFrom(): number {
     return this.all.reduce((first, { neededFrom }) => Math.min(first, neededFrom), Infinity);
   }
 
-  /** For a while, no record is removed from the files, and no file from the log. */
+  /** Pauses the removal of compacted records and of log files for `LENT_MS`. */
   lend(): void {
     this.#lentUntilMs = this.#runtime.clock.monotonicMs() + LENT_MS;
     for (const { job, state } of this.all) {
@@ -200,7 +199,7 @@ export class Compaction {
     }
   }
 
-  /** Runs `work` in place of the queue's job. Resolves even if the work is cancelled. */
+  /** Cancels the queue's job and runs `work` instead. Resolves even if `work` is cancelled. */
   run(compacted: CompactedQueue, work: Work): Promise<void> {
     compacted.job?.cancel();
     return new Promise((resolve, reject) => {
@@ -228,7 +227,7 @@ export class Compaction {
     for (const { job } of this.all) job?.cancel();
   }
 
-  /** After `stop`: copies the rest, because RocketMQ reads only the files. Throws `DiskError`. */
+  /** Copies the rest after `stop`, since RocketMQ reads only compacted files. Throws `DiskError`. */
   finish(): void {
     for (const compacted of this.all) runNow(this.#runtime.disk, compacted.copy());
   }
@@ -271,7 +270,8 @@ export class Compaction {
       lane.job = this.#start(next, lane.workOf(next), (error) => {
         lane.job = undefined;
         if (error !== undefined) this.#noteFailure(error);
-        // Not at once: whoever has cancelled the job is still changing the queue.
+        // Start the next job later, because the code that cancelled this job is still changing the
+        // queue.
         this.#runtime.clock.endOfTurn(() => this.#startNext());
       });
     }

@@ -5,8 +5,8 @@
  *
  * Invariants: queue offsets ascend, with holes; no pair is empty; a unit is written only after its
  * record is on disk (`pair-writer.ts`). A broken invariant is a `StoreError`, and `salvage.ts` then
- * rebuilds the files from the records. Units have no checksum, so each unit that decides something is
- * compared with its record.
+ * rebuilds the files from the records. Units have no checksum, so a unit is compared with its record
+ * before a decision depends on it.
  */
 import {
   MAGIC_BLANK,
@@ -26,7 +26,7 @@ import { UNIT_BYTES, UnitView } from '../queues/batch-unit.ts';
 import { KeptRecord } from './kept-record.ts';
 
 export const FILE_NAME = /^\d{20}$/;
-/** One read returns at most this much, or one record. */
+/** Limits of one read. A single record may exceed the byte limit. */
 export const RUN = { bytes: 256 * 1024, records: 256 };
 const BLOCK_BYTES = 64 * 1024;
 const SCANNED_UNITS = 4096;
@@ -45,7 +45,6 @@ export interface PairsParts {
 
 export interface Pair {
   readonly start: number;
-  /** The sizes of the two files. */
   readonly recordsBytes: number;
   readonly unitsBytes: number;
   count: number;
@@ -75,8 +74,8 @@ export class FilePairs {
   }
 
   /**
-   * `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. That end is
-   * dropped if its first queue offset `isInLog`.
+   * `mayBeTorn` says that a write was interrupted, so the last pair may have an incomplete end. That
+   * end is dropped if `isInLog` is true for its first queue offset.
    */
   load(mayBeTorn: boolean, isInLog: (offset: number) => boolean): void {
     this.all.length = 0;
@@ -167,7 +166,7 @@ export class FilePairs {
     return pair;
   }
 
-  /** A power cut may keep later pages of a write and lose earlier ones. */
+  /** Counts the units up to the first gap. A power cut may lose the earlier pages of a write. */
   #countWhole(pair: Pair, places: number): number {
     let position = pair.start;
     for (let first = 0; first < places; first += SCANNED_UNITS) {
@@ -218,7 +217,7 @@ export class FilePairs {
       if (!unit.isWritten) throw this.#damaged(`a unit of file ${pair.start}`);
       return unit.first < offset;
     });
-    // If a wrong unit has misled the search, it is one of these two units.
+    // If a damaged unit has misled the search, it is one of the two units checked here.
     if (index > 0) this.#requireUnit(pair, index - 1);
     if (index < pair.count) this.#requireUnit(pair, index);
     return index;
@@ -281,8 +280,9 @@ export class FilePairs {
 }
 
 /**
- * Reads zeros after the end of the file. Returns false for unreadable bytes, which are damage. Without
- * replicas it throws instead, because the error may pass, and nobody else has these records.
+ * Reads zeros beyond the end of the file. Returns false if bytes are unreadable, which counts as
+ * damage. If the store has no replicas, it throws instead: the error may be temporary, and no other
+ * copy exists.
  */
 export function tryRead(parts: PairsParts, path: string, into: Buffer, position: number): boolean {
   const file = parts.files.open(path);

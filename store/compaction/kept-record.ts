@@ -25,13 +25,13 @@ export class KeptRecord {
     return this;
   }
 
-  /** Like `read`, but returns false unless a whole record is there that belongs at this position. */
+  /** Like `read`, but returns false unless `bytes` has an intact record that belongs at `position`. */
   readsAt(bytes: Buffer, position: number): boolean {
     const isWhole = scanned.read(bytes, viewOf(bytes), 0, bytes.length) > 0 && !scanned.isChanged;
     return isWhole && scanned.headerBytes === 0 && this.read(bytes).view.logOffset === position;
   }
 
-  /** Gives the current record, which is in `bytes`, another position, and renews its seal. */
+  /** Writes a new position into the current record, which is in `bytes`, and updates its seal. */
   moveTo(bytes: Buffer, position: number): void {
     const { propertiesEnd, size } = this.view;
     const view = viewOf(bytes);
@@ -53,7 +53,7 @@ export class KeptRecord {
   }
 }
 
-/** Cuts consecutive records apart. Throws `MalformedFrame`. */
+/** Splits consecutive records into one buffer each. Throws `MalformedFrame`. */
 export function splitRecords(bytes: Buffer): Buffer[] {
   const [view, records] = [new RecordView(), [] as Buffer[]];
   for (let at = 0; at < bytes.length; at += view.size) {

@@ -1,6 +1,6 @@
 /**
- * The newest queue offset of each key, in a table of fixed size. A key is known by 128 bits of its
- * SHA-256, so its length does not matter, and no sender can make two keys count as one.
+ * The newest queue offset of each key, in a table of fixed size. A key is identified by 128 bits of its
+ * SHA-256, so its length does not matter, and no sender can make two keys collide.
  */
 import { hash } from 'node:crypto';
 
@@ -16,7 +16,7 @@ export class NewestOffsets {
   readonly #soughtBytes = Buffer.from(this.#sought.buffer);
   #room: number;
 
-  /** Has room for `keys`, or for as many as fit into `bytesMax`. */
+  /** Allocates room for `keys` keys, or for as many as fit into `bytesMax`. */
   constructor(keys: number, bytesMax: number) {
     const slots = Math.min(Math.ceil(keys / FILL_MAX) + 2, Math.floor(bytesMax / SLOT_BYTES));
     this.#hashes = new Int32Array(slots * WORDS);
@@ -36,14 +36,14 @@ export class NewestOffsets {
     return true;
   }
 
-  /** -1 for an unknown key. */
+  /** The newest offset of `key`, or -1 if the key is unknown. */
   of(key: string): number {
     return (this.#ends[this.#slotOf(key)] as number) - 1;
   }
 
   #slotOf(key: string): number {
     const sought = this.#sought;
-    // A new buffer for each key would cost several times as much as the hash.
+    // Reuse one buffer. A new buffer for each key would cost several times as much as the hash.
     this.#soughtBytes.write(hash('sha256', key, 'binary'), 'binary');
     const slots = this.#ends.length;
     let slot = ((sought[0] as number) >>> 0) % slots;

@@ -2,7 +2,7 @@
  * Appends records to the files of a compacted queue. `commit` syncs the records, then writes and syncs
  * their units; readers see them only after that. So after a crash every whole unit has its record.
  *
- * If a writer ends without a commit, the files must be loaded again as torn ones.
+ * If a writer ends without a commit, the files must be loaded again with `mayBeTorn`.
  */
 import { MAGIC_BLANK, viewOf } from '../../protocol/mod.ts';
 import { assert, makeDurableFolder } from '../../runtime/mod.ts';
@@ -14,7 +14,7 @@ import { KeptRecord } from './kept-record.ts';
 import type { Work } from './work.ts';
 
 const UNCOMMITTED_MAX = { records: 8192, bytes: 16 * 1024 * 1024 };
-/** RocketMQ's unit after the last one of a full pair. */
+/** The end mark that RocketMQ writes after the last unit of a full pair. */
 const END_UNIT = { logOffset: -1, size: 0, tagsCode: 0, storeTimestamp: 0, first: 0, messages: 0 };
 
 export interface PairSizes {
@@ -22,7 +22,7 @@ export interface PairSizes {
   readonly unitsBytes: number;
 }
 
-/** RocketMQ's rule: whole units, and a records file that is a multiple (5 or more) of the units file. */
+/** Rounds as RocketMQ does: to whole units, and a records file 5 or more times the units file. */
 export function pairSizesOf(wanted: PairSizes): PairSizes {
   const unitsBytes = wanted.unitsBytes - (wanted.unitsBytes % UNIT_BYTES);
   const times = Math.floor(wanted.recordsBytes / unitsBytes);
@@ -54,7 +54,7 @@ export class PairWriter {
     this.end = pairs.end;
   }
 
-  /** Changes the log offsets in `records`. */
+  /** Appends `records`, and overwrites their log offset fields with their new positions. */
   *add(records: readonly Buffer[]): Work {
     for (const record of records) {
       if (!this.#fits(record.length)) yield* this.#beginPair(record.length);
@@ -83,7 +83,7 @@ export class PairWriter {
     Object.assign(pair, { count, usedBytes: this.#usedBytes, end: this.end });
   }
 
-  /** Both files keep room for their end marks. */
+  /** Whether a record of `bytes` fits into the pair. Both files must keep room for their end marks. */
   #fits(bytes: number): boolean {
     const pair = this.#pair;
     if (pair === undefined) return false;

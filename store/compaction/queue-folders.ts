@@ -15,7 +15,7 @@ import { syncOrEnd } from '../files/fatal-sync.ts';
 import { foldersIn } from '../files/store-files.ts';
 import type { PairFolders, PairsParts } from './file-pairs.ts';
 
-/** In the order in which they are removed: without records, the rest counts for nothing. */
+/** The parent folders, in order of removal. Once the records are gone, the units do not matter. */
 const PARENTS = ['gantry', 'compactionLog', 'compactionCq'];
 const ROCKETMQ_PROGRESS = ['position-checkpoint', 'position-checkpoint.bak'];
 
@@ -23,11 +23,11 @@ const ROCKETMQ_PROGRESS = ['position-checkpoint', 'position-checkpoint.bak'];
 export interface QueueState {
   /** Messages before this offset no longer need the log. The offset may be after the last record. */
   readonly copiedEnd: number;
-  /** Before this offset, each key has one message. */
+  /** Before this offset, each key has only one message. This is the clean part of the queue. */
   readonly cleanEnd: number;
   /** Messages before this offset may have caused the removal of older messages with their key. */
   readonly reliedEnd: number;
-  /** Messages that have left the log are missing. */
+  /** Whether some messages that have left the log are missing from the files. */
   readonly lacksKeys: boolean;
   /** The files must be rebuilt from their records. */
   readonly isDamaged: boolean;
@@ -53,7 +53,7 @@ export function listCompacted(disk: Disk, root: string): Map<string, Set<number>
   return found;
 }
 
-/** `TOPIC/QUEUE` of all compacted queues of the store in `folder`. */
+/** The `TOPIC/QUEUE` paths of all compacted queues of the store in `folder`. */
 export function compactedQueuesIn(disk: Disk, folder: string): string[] {
   const topics = [...listCompacted(disk, `${folder}/compaction`)];
   return topics.flatMap(([topic, ids]) => Array.from(ids, (id) => `${topic}/${id}`));
@@ -61,7 +61,7 @@ export function compactedQueuesIn(disk: Disk, folder: string): string[] {
 
 /** Durably removes the files of a topic, or those of a queue if `path` is `TOPIC/QUEUE`. */
 export function removeCompacted(parts: PairsParts, root: string, path: string): void {
-  // RocketMQ would treat the first messages of the next topic with this name as compacted.
+  // Otherwise RocketMQ would skip compacting the first messages of a new topic with this name.
   for (const name of ROCKETMQ_PROGRESS) discard(parts, `${root}/${name}`);
   for (const parent of PARENTS) discard(parts, `${root}/${parent}/${path}`);
 }
@@ -79,13 +79,13 @@ export class QueueFolders {
     this.next = { records: `${this.#own}/new/records`, units: `${this.#own}/new/units` };
   }
 
-  /** Empty for the files of RocketMQ. If the state is damaged, the result lacks the offsets. */
+  /** Returns an empty object for RocketMQ's files, and no offsets if the saved state is damaged. */
   readState(): Partial<QueueState> {
     try {
       const text = readText(this.#parts.files.disk, `${this.#own}/state.json`);
       const { crc, ...state } = { ...NEW_STATE, ...(JSON.parse(text) as { crc?: number }) };
       if (crc === undefined || crc === crcOf(state)) return state;
-      // An earlier version saves its changes with the checksum that it has read.
+      // Keep the flags. An earlier version may have changed them without updating the checksum.
       return { lacksKeys: state.lacksKeys, isDamaged: state.isDamaged };
     } catch (error) {
       if (error instanceof SyntaxError) return {};
@@ -104,7 +104,7 @@ export class QueueFolders {
     for (const folder of [this.next.records, this.next.units]) makeDurableFolder(disk, folder);
   }
 
-  /** The files in `next`, which must be on disk, replace the files in `live`. */
+  /** Replaces the files in `live` with the files in `next`, which must be on disk already. */
   useNext(state: QueueState): void {
     const { files } = this.#parts;
     replaceFile(files.disk, `${this.#own}/new/state.json`, encode(state));

@@ -1,10 +1,10 @@
 /**
  * Compaction itself: copies the records that must stay into new files.
  *
- * It first notes the newest offset of each key in the part that is not clean, as far as the table has
- * room. Then it copies all records except replaced records and old tombstones. A tombstone is old when
- * it has left the log and an earlier pass has removed the values of its key. So a consumer that has
- * just read such a value still gets the tombstone.
+ * The first step notes the newest offset of each key in the uncompacted part, until the table is full.
+ * The second step copies all records except replaced records and old tombstones. A tombstone is old
+ * when it has left the log and an earlier pass has removed the values of its key. So a consumer that
+ * has just read such a value still gets the tombstone.
  *
  * The last record always stays: RocketMQ takes the end of the queue from it.
  */
@@ -54,7 +54,7 @@ export function offsetOf(record: Buffer): number {
   return readLong(record, RECORD.queueOffset);
 }
 
-/** Returns the offset of the first record that is not noted. */
+/** Notes each key's newest offset. Returns the offset of the first record that was not noted. */
 function* noteKeys(pairs: FilePairs, start: number, newest: NewestOffsets): Work<number> {
   const record = new KeptRecord();
   let from = start;

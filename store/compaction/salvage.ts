@@ -1,9 +1,9 @@
 /**
- * Copies all intact records of a compacted queue into new files, without trusting the units. For
- * damaged files, and for those of a RocketMQ that was killed.
+ * Copies all intact records of a compacted queue into new files, without trusting the units. This is
+ * needed if the files are damaged, or if RocketMQ was killed.
  *
- * RocketMQ compacts into the subfolder `compacting`, renames the old files to `….delete`, moves the
- * new ones up, and removes the old ones. Wherever that was interrupted, the records of all these files
+ * RocketMQ compacts into the subfolder `compacting`, renames the old files to `….delete`, moves the new
+ * ones up, and removes the old ones. Wherever that was interrupted, the records of all these files
  * together are complete. So they are merged by queue offset.
  */
 import { MAGIC_BLANK, MAGIC_V1, MAGIC_V2, RECORD_BYTES_MIN, viewOf } from '../../protocol/mod.ts';
@@ -56,9 +56,9 @@ export function* salvage(
 }
 
 /**
- * The first queue offset of the files that were removed or zeroed; infinite if there is none. A unit
- * is written only after its record, so a unit without a file of records shows the loss. That does not
- * hold while RocketMQ replaces the files.
+ * The first queue offset of record files that were removed or zeroed; infinite if there are none. A
+ * unit is written only after its record, so a units file without a records file shows a loss, except
+ * while RocketMQ is replacing the files.
  */
 function findEmptied(parts: PairsParts, folders: PairFolders, found: readonly FileScan[]): number {
   const namesIn = (folder: string) => parts.files.disk.list(folder).map(({ name }) => name);
@@ -96,7 +96,7 @@ function listFiles({ disk }: OpenFiles, folder: string): string[] {
 /** Finds the records of a file one by one. After invalid bytes, it searches for the next record. */
 class FileScan {
   head: Buffer | undefined;
-  /** Whether the last step has passed bytes that may have been records. */
+  /** Whether the last step skipped bytes that may have been records. */
   hasSkipped = false;
   readonly start: number;
   readonly #parts: PairsParts;
@@ -104,7 +104,7 @@ class FileScan {
   readonly #bytes: number;
   readonly #record = new KeptRecord();
   #position = 0;
-  /** The file from `#position` on. */
+  /** The bytes that were read ahead, from `#position` on. */
   #ahead: Buffer = NO_BYTES;
 
   constructor(parts: PairsParts, path: string) {
@@ -118,7 +118,7 @@ class FileScan {
     return offsetOf(this.head as Buffer);
   }
 
-  /** Keeps only the first record in memory, because there may be many files. */
+  /** Finds the first record and keeps only that record in memory, because there may be many files. */
   *begin(): Work {
     yield* this.advance();
     this.head &&= Buffer.from(this.head);
@@ -149,7 +149,7 @@ class FileScan {
     return true;
   }
 
-  /** Goes on to the next bytes that may begin a record. */
+  /** Skips to the next position at which a record may begin. */
   #skipSome(): void {
     const ahead = this.#ahead;
     const last = ahead.length - 8;
@@ -173,7 +173,7 @@ class FileScan {
     if (tryRead(this.#parts, path, this.#ahead, position)) return;
     for (let at = 0; at < bytes; ) {
       const page = this.#ahead.subarray(at, at + PAGE_BYTES - ((position + at) % PAGE_BYTES));
-      // Zeros would look like unused space.
+      // Fill an unreadable page with 0xff, because zeros would look like unused space.
       if (!tryRead(this.#parts, path, page, position + at)) page.fill(0xff);
       at += page.length;
     }

@@ -1,7 +1,7 @@
 /**
- * Takes the part of compacted queues that has left the log from one store to another: to a replica
- * that begins with an empty log, or through a backup. The log from its start on, together with these
- * records, has the newest message of every key.
+ * Copies the compacted messages that have left the log to another store: to a replica that begins with
+ * an empty log, or through a backup. The log from its start on, together with these records, has the
+ * newest message of every key.
  */
 import { MalformedFrame } from '../../protocol/mod.ts';
 import { StoreError } from '../files/store-error.ts';
@@ -20,7 +20,7 @@ import { resultOf, type Work } from './work.ts';
 export interface OfferedQueue {
   readonly topic: string;
   readonly queueId: number;
-  /** The first message in the log that belongs to the offer. */
+  /** Queue offset of the first message in the log that goes with this offer. */
   readonly logStart: number;
   readonly copiedEnd: number;
   readonly cleanEnd: number;
@@ -29,7 +29,7 @@ export interface OfferedQueue {
 }
 
 export interface Offer {
-  /** The start of the log that belongs to the offer. */
+  /** Start offset of the log that goes with this offer. */
   readonly logOffset: number;
   readonly queues: readonly OfferedQueue[];
 }
@@ -49,7 +49,7 @@ export interface TransferParts {
 }
 
 export class CompactedTransfer {
-  /** The `logOffset` of the offer that this store has taken completely. */
+  /** The `logOffset` of the offer that this store has copied completely. */
   takenFor: number | undefined;
   readonly #parts: TransferParts;
   /** The queues that still lacked messages after the last offer. */
@@ -60,9 +60,9 @@ export class CompactedTransfer {
   }
 
   /**
-   * The offer for a log that begins at `logOffset`, which this log must have. Each topic gets an entry.
-   * Undefined while a queue is repaired: with a start that is too low, the receiver would lack
-   * messages.
+   * Describes the compacted queues for a receiver whose log begins at `logOffset`. That offset must be
+   * in this log. Every topic gets an entry. Returns undefined while a queue is being repaired, because
+   * its `logStart` may be too low, and the receiver would then miss messages.
    */
   offer(logOffset: number): Offer | undefined {
     const { compaction, queues, repair } = this.#parts;
@@ -102,7 +102,7 @@ export class CompactedTransfer {
     return records && Buffer.concat(records);
   }
 
-  /** Whether `complete` has something to do. */
+  /** Whether any queue lacks old messages, so that `complete` has work to do. */
   get isLacking(): boolean {
     return this.#lacking.length > 0;
   }
@@ -135,14 +135,14 @@ export class CompactedTransfer {
     this.#unfilled = new WeakSet(this.#lacking);
   }
 
-  /** Throws `StoreError` if messages lie between the taken records and a log that begins at `logOffset`. */
+  /** Throws `StoreError` if a log that begins at `logOffset` leaves a gap after the copied records. */
   requireStart(logOffset: number): void {
     if (logOffset <= (this.takenFor ?? logOffset)) return;
     const reason = `its log begins at ${logOffset}, compacted topics were copied for ${this.takenFor}`;
     throw new StoreError('Unreadable', reason);
   }
 
-  /** Replaces the queues that lack old messages, where the offer has them. */
+  /** Replaces each queue that lacks old messages with the offered queue, if that has the messages. */
   async complete({ queues: offered }: Offer, source: OfferSource): Promise<void> {
     const { compaction, queues } = this.#parts;
     for (const offer of offered) {

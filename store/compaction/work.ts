@@ -16,7 +16,7 @@ import type { ColdFiles } from '../files/cold-files.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 
 export type Step =
-  /** Reads that the work makes next. They must be safe to repeat. */
+  /** The reads that the work will make next. They must be safe to repeat. */
   | { readonly tries: () => void }
   | { readonly loads: readonly FileRange[] }
   | { readonly syncs: Unsynced }
@@ -34,7 +34,7 @@ export interface JobParts {
 export function* whenLoaded<T>(read: () => T): Work<T> {
   const results: T[] = [];
   yield { tries: () => void results.push(read()) };
-  // Without a result, the attempt has failed or was not made.
+  // If there is no result, the attempt failed or was not made.
   return results.length > 0 ? (results[0] as T) : read();
 }
 
@@ -50,7 +50,7 @@ export class Job {
   readonly #onEnd: (error?: unknown) => void;
   isOver = false;
 
-  /** `onEnd` is called once, in a later turn or by `cancel`, with the error of the work, if any. */
+  /** `onEnd` is called once, in a later turn or by `cancel`. It gets the error if the work failed. */
   constructor(parts: JobParts, work: Work, onEnd: (error?: unknown) => void) {
     this.#parts = parts;
     this.#work = work;
@@ -106,7 +106,7 @@ export class Job {
   }
 }
 
-/** For work that awaits no promise. */
+/** Runs `work` to its end without pauses. `work` must not await a promise. */
 export function runNow(disk: Disk, work: Work): void {
   for (const step of work) if ('syncs' in step) syncNow(disk, step.syncs);
 }

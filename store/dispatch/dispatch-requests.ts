@@ -1,6 +1,6 @@
 /**
- * Registers a record in the log for its queue and the index, both for new messages and for those
- * that recovery finds.
+ * Registers a record of the log for its queue and the index. It is used for new messages and for
+ * messages that recovery finds.
  */
 
 import { javaHashBytes, type PropertyScan, skipPlainWords, ViewCache } from '../../protocol/mod.ts';
@@ -12,7 +12,7 @@ import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Dispatch } from './dispatch.ts';
 
 const BLANK = 32;
-/** RocketMQ's delay for a level it does not know. */
+/** The delay that RocketMQ uses for an unknown delay level. */
 const UNKNOWN_LEVEL_DELAY_MS = 1000;
 
 export interface DispatchRequestsOptions {

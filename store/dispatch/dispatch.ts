@@ -32,13 +32,13 @@ export class Dispatch {
   /** Queues with entries that are not yet in a file. */
   readonly dirty: ConsumeQueue[] = [];
   readonly #grown: ConsumeQueue[] = [];
-  /** In the order of the log; at most one for each pending record. */
+  /** The pending jumps in log order. Each pending record has at most one jump. */
   readonly #jumps: Jump[] = [];
-  /** Follows `end`, and is rolled back with the pending messages. */
+  /** The feed of the light queues. It advances with `end`, and rolls back with pending messages. */
   light: Pick<LightFeed, 'advance' | 'rollBack'> | undefined = undefined;
   /** Log offset after the last message in queues and index. */
   end = 0;
-  /** The part up to here is known to be confirmed; at most `end`. */
+  /** Log offset up to which the log is known to be confirmed. It is at most `end`. */
   confirmedEnd = 0;
   /** Log offset of the last message; -1 if there is none. */
   lastRecord = -1;
@@ -57,10 +57,7 @@ export class Dispatch {
     this.#onArrival = onArrival;
   }
 
-  /**
-   * Dispatches the messages that end at or before `confirmed`, then reports each queue that grew,
-   * once.
-   */
+  /** Dispatches the messages that end at or before `confirmed`. Reports each queue that grew once. */
   advance(confirmed: number): void {
     const { pending } = this;
     while (pending.firstEnd <= confirmed) {
@@ -79,8 +76,8 @@ export class Dispatch {
   }
 
   /**
-   * Lets the queue go on at the offset of a record, which must be registered next. `change` adapts the
-   * queue's entries, after its earlier messages are dispatched.
+   * Makes the queue's offsets jump to the queue offset of a record, which must be registered next.
+   * `change` adapts the queue's entries after the earlier messages have been dispatched.
    */
   jump(
     queue: ConsumeQueue,
@@ -93,12 +90,12 @@ export class Dispatch {
     queue.nextOffset = queueOffset;
   }
 
-  /** While a jump is pending, `nextOffset` and `maxOffset` of the topic's queues cannot be compared. */
+  /** Whether a jump is pending. If so, do not compare `nextOffset` and `maxOffset` in this topic. */
   hasJump(topic: string): boolean {
     return this.#jumps.some((jump) => jump.topic === topic);
   }
 
-  /** Log offsets of the pending messages with a key, ascending. */
+  /** Log offsets of the pending messages that have a key with this hash, ascending. */
   waitingWith(hash: number): readonly number[] {
     if (!this.pending.hasKey(hash)) return NONE;
     const found = this.pending.withKey(hash);
@@ -141,7 +138,7 @@ export class Dispatch {
     const { change, logOffset } = this.#jumps[0] as Jump;
     if (logOffset >= this.pending.firstEnd) return;
     this.#jumps.shift();
-    // The topic may have got another kind of queues meanwhile.
+    // Look the queue up again, because the topic's queue type may have changed meanwhile.
     const queue = this.queues[this.pending.firstQueue] as ConsumeQueue;
     const { isRemoved, nextOffset } = queue;
     if (!isRemoved) change(queue);

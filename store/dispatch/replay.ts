@@ -1,7 +1,6 @@
 /**
- * Adds messages from the log to queues and index: those that recovery finds and those that a
- * replica receives. Both look at each record once. Messages from clients are added by
- * `appender.ts`.
+ * Adds messages that are already in the log to queues and index. These are the messages that recovery
+ * finds or that a replica receives. Each record is read once. `appender.ts` adds messages from clients.
  */
 
 import { PropertyScan } from '../../protocol/mod.ts';
@@ -29,7 +28,7 @@ export interface ReplayParts {
   readonly requests: DispatchRequests;
   readonly extents: Extents;
   readonly light: LightQueues;
-  /** Whether damaged records were left out, which another broker may have. */
+  /** Whether damaged records were skipped. Another broker may have copies of them. */
   readonly hasSkipped: () => boolean;
 }
 
@@ -49,7 +48,7 @@ export class Replay {
     this.#queuesEnd = queuesEnd;
   }
 
-  /** The log was cut: queues no longer have anything from `offset` on. */
+  /** Notes that the log was cut at `offset`, so the queues have no entries from that offset on. */
   rewindTo(offset: number): void {
     this.#queuesEnd = Math.min(this.#queuesEnd, offset);
   }
@@ -87,7 +86,7 @@ export class Replay {
     }
   }
 
-  /** If offset 0 is newer than the checkpoint, the queue's extent belongs to a deleted topic. */
+  /** If queue offset 0 is newer than the checkpoint, drops the extent: it is from a deleted topic. */
   #forgetFormerTopic(queue: ConsumeQueue, { logOffset }: ScannedRecord): void {
     const { extents } = this.#parts;
     if (logOffset >= (extents.log?.end ?? 0)) extents.restart(queue);
@@ -115,7 +114,7 @@ export class Replay {
     const { logOffset, queueOffset } = record;
     const next = queue.nextOffset;
     const facts = { topic: queue.topic.name, queueId: queue.queueId };
-    // The repair will find the message.
+    // Skip the message. The repair of the queue will find it.
     if (queueOffset > 0 && queue.topic.hasBatches && queueOffset >= queue.damagedFrom) return false;
     const isBehind = queueOffset < next && queueOffset > 0;
     if (isBehind && queue.minOffset === next && !queue.topic.hasBatches) {
@@ -159,7 +158,7 @@ export class Replay {
     }
   }
 
-  /** A slave of RocketMQ has kept this queue of a deleted topic, and its messages have expired. */
+  /** Restarts a deleted topic's queue that a RocketMQ slave has kept. Its messages have expired. */
   #restartStale(queue: ConsumeQueue, queueOffset: number): void {
     const { extents, log, queues } = this.#parts;
     log.warn('A consume queue is ahead of the log: it is rebuilt from the log', {

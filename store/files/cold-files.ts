@@ -1,11 +1,11 @@
 /**
- * Lets code with blocking reads run without waiting for the disk. The code is tried first. Where it
- * would read something that was not loaded recently, the attempt ends with an exception; the data is
- * loaded in the background, and the code is tried again. So up to its last read it must be safe to
- * repeat, and it must not catch errors that it does not know.
+ * Lets code with blocking reads run without waiting for the disk. The code runs as an "attempt". If it
+ * is about to read data that was not loaded recently, an exception ends the attempt. The data is then
+ * loaded in the background, and the code runs again. So the code must be safe to repeat up to its last
+ * read, and must not catch unknown errors.
  *
- * Bounds: one batch of loads runs at a time. Beyond `WAITING_MAX` callers, or after `ATTEMPTS_MAX`
- * attempts, the caller goes on and blocks.
+ * Bounds: one batch of loads runs at a time. If `WAITING_MAX` callers are waiting, or after
+ * `ATTEMPTS_MAX` attempts, the caller makes a blocking read.
  */
 import {
   type BackgroundDisk,
@@ -16,23 +16,23 @@ import {
 } from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
 
-/** The system is assumed to keep data for this long after its last use. */
+/** The operating system is assumed to keep data in its cache for this long after the last use. */
 const CACHED_MS = 5000;
 const KNOWN_MAX = 4096;
-/** A search by key needs one attempt for each entry of the index that it passes. */
+/** This limit is high because a search by key needs one attempt for each index entry it reads. */
 const ATTEMPTS_MAX = 256;
 const WAITING_MAX = 10_000;
 const BATCH_CALLERS = 128;
-/** One attempt collects about this many ranges at most, so that other callers get their turn. */
+/** Approximate limit on the ranges that one attempt asks for, so that other callers are served too. */
 const MISSING_MAX = 1024;
 const BLOCK_BYTES = 16 * 1024;
-/** Ends an attempt. All attempts share this object, because making an error takes microseconds. */
+/** Thrown to end an attempt. The object is shared, because creating an error takes microseconds. */
 const NOT_LOADED = new Error('The data must be loaded first');
 
 /** The result of a read that must be repeated. */
 export const LOADING: unique symbol = Symbol('loading');
 
-/** `ColdFiles.ifLoaded` for one caller, which has one load at a time. */
+/** `ColdFiles.ifLoaded` for a single caller, with at most one load running at a time. */
 export type LoadingReader = <T>(read: () => T, ahead?: () => void) => T | typeof LOADING;
 
 interface Caller {
@@ -40,7 +40,7 @@ interface Caller {
   readonly done: () => void;
 }
 
-/** The ranges loaded for one caller. Other callers cannot force it to load them again. */
+/** The ranges loaded for one caller. They count as loaded whatever other callers load meanwhile. */
 interface Progress {
   attempts: number;
   readonly loaded: Set<string>;
@@ -49,7 +49,7 @@ interface Progress {
 export class ColdFiles {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #background: Pick<BackgroundDisk, 'load'>;
-  /** When each range was loaded or used, by its position and path. */
+  /** The time at which each range was last loaded or used, keyed by position and path. */
   readonly #known = new Map<string, number>();
   readonly #waiting: Caller[] = [];
   #missing: readonly FileRange[] = [];
@@ -64,7 +64,7 @@ export class ColdFiles {
     this.#background = background;
   }
 
-  /** The result or the error of `read`, at once if nothing is cold. After `stop`, it never settles. */
+  /** Runs `read`: at once if its data is cached, else after a load. Never settles after `stop`. */
   whenLoaded<T>(read: () => T): T | Promise<T> {
     const first = this.#attempt(read);
     if (first !== NOT_LOADED) return first as T;
@@ -83,8 +83,8 @@ export class ColdFiles {
   }
 
   /**
-   * The result of `read` if nothing is cold. Otherwise `done` is called when it is worth asking again.
-   * A load also brings what `ahead` would read.
+   * Returns the result of `read` if its data is cached. Otherwise loads the data, and calls `done` when
+   * the caller should try again. The load also includes the data that `ahead` would read.
    */
   ifLoaded<T>(read: () => T, done: () => void, ahead?: () => void): T | typeof LOADING {
     const first = this.#attempt(read);
@@ -96,7 +96,7 @@ export class ColdFiles {
         if (this.#attempt(readAll, progress) !== NOT_LOADED) return false;
       } catch (error) {
         if (error instanceof FatalError) throw error;
-        // The caller meets the error in its own read.
+        // Ignore the error here. The caller gets it again in its own read.
         return false;
       }
       return this.#loadsMissing(progress, () => loadsMore() || done());
@@ -104,7 +104,7 @@ export class ColdFiles {
     return loadsMore() ? LOADING : read();
   }
 
-  /** Until `done`, the reader returns `LOADING` without another attempt. */
+  /** Creates a reader. During a load it returns `LOADING` at once; after the load it calls `done`. */
   openReader(done: () => void): LoadingReader {
     let isLoading = false;
     const onLoaded = (): void => {
@@ -119,8 +119,9 @@ export class ColdFiles {
   }
 
   /**
-   * Returns false if `read` has completed. Otherwise `done` is called when `read` has completed. Errors
-   * of the disk are ignored: the caller meets them again in its own read.
+   * Tries `read`, and returns false if it completed at once. Otherwise returns true, and calls `done`
+   * once `read` has completed. Disk errors are ignored, because the caller gets them again in its own
+   * read.
    */
   delays(read: () => void, done: () => void, before?: Progress): boolean {
     try {
@@ -149,7 +150,7 @@ export class ColdFiles {
     throw NOT_LOADED;
   }
 
-  /** Runs a part of an attempt that must not end halfway. It blocks if it has to. */
+  /** Runs a part of an attempt that must not be interrupted. Its reads may block. */
   withoutEnding<T>(change: () => T): T {
     const { isTrying } = this;
     this.isTrying = false;
@@ -167,7 +168,7 @@ export class ColdFiles {
     if (this.#missing.length > 0) throw NOT_LOADED;
   }
 
-  /** Like `require`, for the blocks that have these bytes. */
+  /** Like `require`, for the blocks that contain these bytes. */
   requireBlocks({ bytes, path, position }: FileRange): void {
     const first = Math.floor(position / BLOCK_BYTES);
     const length = Math.min(Math.ceil((position + bytes) / BLOCK_BYTES) - first, MISSING_MAX);
@@ -177,7 +178,7 @@ export class ColdFiles {
     this.require(Array.from({ length }, (_, index) => blockAt(index)));
   }
 
-  /** Calls `done` when the ranges are loaded. If too many callers wait, only returns false. */
+  /** Loads the ranges, then calls `done`. Returns false and does nothing if too many callers wait. */
   loads(ranges: readonly FileRange[], done: () => void): boolean {
     if (this.#waiting.length >= WAITING_MAX) return false;
     this.#waiting.push({ ranges, done });
@@ -185,7 +186,7 @@ export class ColdFiles {
     return true;
   }
 
-  /** Makes no more calls of `done`. */
+  /** After this call, no `done` callback is called. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -248,7 +249,7 @@ export function folderRange(path: string): FileRange {
   return { path, position: 0, bytes: 0 };
 }
 
-/** Small blocks and larger ranges may begin at the same position. */
+/** The key differs for a small block and a larger range that begin at the same position. */
 function keyOf({ bytes, path, position }: FileRange): string {
   return `${bytes === BLOCK_BYTES ? -1 - position : position}${path}`;
 }

@@ -1,10 +1,10 @@
-/** What the store reads of the broker's `topics.json` when it opens. */
+/** Reads what the store needs from the broker's `topics.json` when the store opens. */
 import { type TopicConfigTable, topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type Disk, readBytes } from '../../runtime/mod.ts';
 import { verifyChecksum } from './json-checksum.ts';
 
-/** Empty unless the file contains `word`: the table may be large, and the broker decodes it again. */
+/** Returns no topics unless the file contains `word`. This avoids decoding a large table twice. */
 export function readConfiguredTopics(
   disk: Disk,
   root: string,

@@ -22,7 +22,6 @@ const PREFIX = 'dledger-';
 const UNIT_BYTES = 32;
 const OWN_NAME = /^(?:index|(?:checkpoint|currterm)(?:\.\w+)?)$/;
 
-/** The options of the store that matter here. */
 interface DledgerOptions {
   readonly folder: string;
   readonly commitLogFolder?: string;
@@ -69,8 +68,8 @@ export class DledgerFolder {
   }
 
   /**
-   * Only a store that was closed cleanly may have the file. If RocketMQ 5.3.3 finds `abort`, it cuts
-   * its queues too early, and fills them again only from `committedIndex` on.
+   * Removes DLedger's `checkpoint` file, which only a cleanly closed store may have. If RocketMQ 5.3.3
+   * finds `abort`, it cuts too much from its queues, and refills them only from `committedIndex` on.
    */
   forgetCommitted(): void {
     const path = `${this.path}/checkpoint`;
@@ -79,7 +78,7 @@ export class DledgerFolder {
     this.#disk.syncFolder(this.path);
   }
 
-  /** Without this file, RocketMQ goes through the whole log to fill its queues. */
+  /** Writes DLedger's `checkpoint` file. Otherwise RocketMQ scans the whole log to fill its queues. */
   async saveCommitted(endIndex: number): Promise<void> {
     await this.#disk.remove(`${this.path}/index`);
     const text = `endIndex=${endIndex}\ncommittedIndex=${endIndex}\n`;
@@ -101,9 +100,9 @@ export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerF
 }
 
 /**
- * For a broker that is in no DLedger group: moves the files of a DLedger log to the plain log, or
- * refuses the store. It can be repeated after a crash. `isOurs`: Gantry has written the store last.
- * Resolves with `readCommittedEnd` of the folder that it has removed, or 0.
+ * For a broker that is not in a DLedger group: moves the files of a DLedger log to the plain log, or
+ * refuses the store. It is safe to repeat after a crash. `isOurs` says that Gantry wrote the store
+ * last. Resolves with `readCommittedEnd` of the removed folder, or 0.
  */
 export async function leaveDledger(
   disk: Disk,
@@ -112,7 +111,7 @@ export async function leaveDledger(
 ): Promise<number> {
   const { folder } = options;
   const [found] = findUsedFolders(disk, options);
-  // Version 0.1 ignored such a folder, and wrote its own log.
+  // Version 0.1 ignored a DLedger folder and wrote its own log.
   if (found === undefined || (isOurs && !hasEntriesFormat(disk, folder))) return 0;
   const mismatch = findDledgerMismatch(disk, options);
   if (mismatch !== undefined) {
@@ -125,7 +124,7 @@ export async function leaveDledger(
   return committedEnd;
 }
 
-/** Why the queues would refer to a DLedger log that the broker does not see. It only reads. */
+/** Returns a reason if the queues refer to a DLedger log that the broker would not use. Read-only. */
 export function findDledgerMismatch(disk: Disk, options: DledgerOptions): string | undefined {
   const { dledgerId, takesDledgerLog } = options;
   const [found, ...more] = findUsedFolders(disk, options);
@@ -145,8 +144,9 @@ export function findDledgerMismatch(disk: Disk, options: DledgerOptions): string
 }
 
 /**
- * By default, a DLedger log is on the disk of the store's root. If the plain log is on another disk,
- * a full root disk would remove the plain files first. Disks of equal size count as one disk.
+ * Returns a reason to refuse if the plain log is not on the disk of the store's root, where a DLedger
+ * log goes by default. If the root disk filled up, retention would remove the plain files first. Disks
+ * of equal size count as the same disk.
  */
 function findChangeOfDisk(disk: Disk, options: DledgerOptions): string | undefined {
   const { dledgerDataFolder, dledgerId, folder } = options;
@@ -182,7 +182,7 @@ function moveFiles(disk: Disk, { dataFolder, files }: DledgerFolder, target: str
   for (const changed of [target, dataFolder]) disk.syncFolder(changed);
 }
 
-/** Removes only DLedger's own files: the plain log may now be in this folder, even through a link. */
+/** Removes only DLedger's own files, because the plain log may be in this folder (or linked to it). */
 async function removeLeftovers(disk: Disk, path: string): Promise<void> {
   for (const { name } of disk.list(path).filter((entry) => OWN_NAME.test(entry.name))) {
     await disk.remove(`${path}/${name}`);
@@ -191,7 +191,7 @@ async function removeLeftovers(disk: Disk, path: string): Promise<void> {
   for (const folder of [`${path}/data`, path]) {
     if (disk.list(folder).length > 0) return;
     await disk.remove(folder).catch((error: unknown) => {
-      // A mount point stays.
+      // A folder that is a mount point cannot be removed.
       if (!(error instanceof DiskError)) throw error;
     });
   }

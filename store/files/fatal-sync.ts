@@ -14,7 +14,7 @@ export function orEnd(done: () => void): (error?: DiskError) => void {
   };
 }
 
-/** Runs a blocking sync. */
+/** Runs a blocking sync, and ends the process if the sync fails. */
 export function syncOrEnd<T>(sync: () => T): T {
   try {
     return sync();

@@ -17,7 +17,7 @@ export class FileRemover {
   /** Folders to move files to; the first one on the same disk is used. */
   readonly #places: readonly string[];
   /**
-   * Prefix of the new names, followed by a number. RocketMQ would take a plain number for a queue.
+   * Files are renamed to this prefix plus a number. RocketMQ would mistake a plain number for a queue.
    */
   readonly #name: string;
   readonly #others: readonly string[];
@@ -25,8 +25,8 @@ export class FileRemover {
   readonly #running = new Set<Promise<void>>();
 
   /**
-   * `beside` is a folder outside of RocketMQ's folders; `folder` is the RocketMQ folder that files
-   * are removed from, and `others` are further ones.
+   * `folder` and `others` are the RocketMQ folders that files are removed from. `beside` is a folder
+   * outside of RocketMQ's folders.
    */
   constructor(
     { disk, log }: { disk: Disk; log: Log },
@@ -47,7 +47,7 @@ export class FileRemover {
     }
   }
 
-  /** Makes its folder now: a recovery removes files, and the disk may be full by then. */
+  /** Creates the folder for discarded files early: recovery needs it, and the disk may be full then. */
   prepare(): void {
     try {
       makeDurableFolder(this.#disk, this.#places[0] as string);
@@ -56,7 +56,7 @@ export class FileRemover {
     }
   }
 
-  /** On return the name can be used again, even if someone else had already removed the file. */
+  /** Removes the file in the background. Its name is free at once. The file need not exist. */
   discard(path: string): void {
     const parent = path.slice(0, path.lastIndexOf('/'));
     const places = this.#others.includes(parent)
@@ -103,7 +103,7 @@ export class FileRemover {
     return true;
   }
 
-  /** Returns false without permission: the parent of a mount point may belong to another user. */
+  /** Creates the folder. Returns false if permission is denied, as is common above a mount point. */
   #hasFolder(folder: string): boolean {
     try {
       this.#disk.makeFolder(folder);

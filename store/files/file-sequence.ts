@@ -1,6 +1,6 @@
 /**
- * Reads one stream of bytes that another program has stored in several files. It keeps one file
- * open, and reads ahead: little after a jump, and up to 1 MiB while the reads follow each other.
+ * Reads one stream of bytes that another program has stored in several files. It keeps one file open,
+ * and reads ahead: a little after a seek, and up to 1 MiB while the reads are sequential.
  */
 import type { Disk, OpenFile } from '../../runtime/mod.ts';
 

@@ -14,10 +14,10 @@ const EDITED_MEMBER = /,\s*"gantryChecksum"\s*:\s*"[\d-]*"$/;
 const MEMBER_BYTES_MAX = 100;
 const SEPARATORS = Buffer.from(', \t\n\v\f\r');
 const [OPEN, CLOSE] = Buffer.from('{}');
-/** The clock of a file system lags by some milliseconds. */
+/** The clock of a file system is a few milliseconds behind the system clock. */
 const LAG_MS = 50;
 
-/** `unprotected`: edited, copied or written by another program, so damage would not be noticed. */
+/** `unprotected`: the file was edited, copied or written by another program, so damage is not seen. */
 type Verdict = 'protected' | 'damaged' | 'unprotected';
 
 export class JsonChecksum {
@@ -30,7 +30,7 @@ export class JsonChecksum {
     return this;
   }
 
-  /** `file` holds the parts that were added: an object that has members. Throws `DiskError`. */
+  /** Appends the checksum to `file`, which holds the parts: a non-empty object. Throws `DiskError`. */
   writeTo(file: OpenFile, nowMs: number): void {
     const timeMs = checksumTimeMs(nowMs);
     file.write(encodeEnd(this, timeMs), this.size - 1);
@@ -38,12 +38,12 @@ export class JsonChecksum {
   }
 }
 
-/** A whole second, as some file systems keep no more. Even an immediate edit gets a later time. */
+/** A whole second (some file systems store no more) in the past, so any edit gets a later time. */
 export function checksumTimeMs(nowMs: number): number {
   return 1000 * Math.max(1, Math.floor((nowMs - LAG_MS) / 1000) - 1);
 }
 
-/** Adds or replaces the checksum of valid JSON, if it is an object that has members. */
+/** Adds or replaces the checksum in valid JSON. Only a non-empty object gets a checksum. */
 export function withChecksum(json: Buffer, timeMs: number): Buffer {
   const object = trimEnd(json);
   const members = trimEnd(object.subarray(0, -1));

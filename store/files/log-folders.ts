@@ -7,8 +7,9 @@
  *
  * Invariant: no name is in two folders.
  *
- * The files of a disk that is not mounted are missing. If they are the oldest or the newest files, the
- * rest looks like a whole log. So each start notes its folders, and the next start compares them.
+ * If a disk is not mounted, its files are missing. If they are the oldest or the newest files, the rest
+ * looks like a whole log. So the store records its folders when it opens, and compares them the next
+ * time.
  */
 import { type Disk, makeDurableFolder, readText } from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
@@ -50,7 +51,7 @@ export function openLogFolders(
   });
 }
 
-/** For a log that lacks its first files: throws a `StoreError` if a whole folder may be the cause. */
+/** Called if the log lacks its first files. Throws `StoreError` if a former folder is not in use. */
 export function requireFormerFolders(disk: Disk, root: string, inUse: readonly string[]): void {
   const former = notedFolders(disk, root).find((folder) => !inUse.includes(folder));
   if (former === undefined) return;
@@ -61,8 +62,8 @@ export function requireFormerFolders(disk: Disk, root: string, inUse: readonly s
 }
 
 /**
- * Throws a `StoreError` if a folder that is no longer listed has messages in a file that is not
- * among `starts`. After a crash, no checkpoint may know of them.
+ * Throws a `StoreError` if a former folder, which the settings do not list, has a file with messages
+ * that is not in `starts`. After a crash, the checkpoint may not know about these messages.
  */
 export function requireListedFiles(
   disk: Disk,
@@ -105,7 +106,6 @@ function hasRecords(disk: Disk, path: string): boolean {
   return head.readUInt32BE() !== 0;
 }
 
-/** The options of the store that matter here. */
 interface SpreadOptions {
   readonly folder: string;
   readonly commitLogFolder?: string;
@@ -118,10 +118,10 @@ interface SpreadOptions {
 interface LogFoldersOptions {
   readonly writable: readonly string[];
   readonly readOnly: readonly string[];
-  /** For a DLedger log: the read-only folder that still gets the files without entries. */
+  /** For a DLedger log: the plain log's folder. It is read-only, except for files without entries. */
   readonly plainFolder?: string;
   readonly fileBytes: number;
-  /** A folder is passed over if a new file would fill its disk above this share. */
+  /** A folder is skipped if a new file would fill its disk above this share. */
   readonly usedRatioMax: () => number;
 }
 
@@ -130,9 +130,9 @@ export class LogFolders {
   readonly all: readonly string[];
   readonly #disk: Disk;
   readonly #options: LogFoldersOptions;
-  /** The folder of each file by its first offset, ascending. */
+  /** The folder of each file, keyed by the file's first offset, in ascending order. */
   readonly #places = new Map<number, string>();
-  /** Where new files go while a DLedger log copies its plain part. */
+  /** The folder for new files while a DLedger replica copies the plain part of the log. */
   #forcedFolder: string | undefined;
 
   constructor(disk: Disk, options: LogFoldersOptions) {
@@ -143,7 +143,7 @@ export class LogFolders {
     for (const folder of options.writable) makeDurableFolder(disk, folder);
   }
 
-  /** The folder of the file that gets the next bytes after `end`, and the room left in that file. */
+  /** The folder of the file that log offset `end` is in, and the room left in that file. */
   findCurrentFile(end: number): { folder: string; leftBytes: number } | undefined {
     const { fileBytes } = this.#options;
     const folder = this.find(end - (end % fileBytes));
@@ -191,7 +191,7 @@ export class LogFolders {
     this.#places.set(start, (roomy[(start / fileBytes) % roomy.length] ?? emptiest).folder);
   }
 
-  /** The file at `start` gets its first bytes. Returns false if it was made in the wrong folder. */
+  /** Call it before the first write to the file at `start`. False if the file is in the wrong folder. */
   expect(start: number, hasEntries: boolean): boolean {
     const { plainFolder } = this.#options;
     const folder = this.find(start);
@@ -216,7 +216,7 @@ export function noteLogFolders(disk: Disk, root: string, folders: LogFolders | u
   if (present !== undefined) writeText(disk, path, `${present.join('\n')}\n`);
 }
 
-/** A line without its end was cut by a crash. */
+/** The folders recorded in `root`. Ignores a last line without a newline, which a crash has cut. */
 export function notedFolders(disk: Disk, root: string): string[] {
   return readText(disk, `${root}/${NOTE}`).split('\n').slice(0, -1);
 }

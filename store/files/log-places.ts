@@ -3,7 +3,6 @@ import type { Disk } from '../../runtime/mod.ts';
 import { DledgerFolder, findUsedFolders } from './dledger-folder.ts';
 import { storeFolders } from './store-files.ts';
 
-/** The options of the store that matter here. */
 export interface LogPlaces {
   readonly folder: string;
   readonly commitLogFolder?: string;

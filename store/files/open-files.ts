@@ -12,10 +12,10 @@ interface Entry {
 export class OpenFiles {
   readonly disk: Disk;
   readonly #filesMax: number;
-  /** Least recently used first. */
+  /** The open files, least recently used first. */
   readonly #entries = new Map<string, Entry>();
 
-  /** The newest of `#entries`, if known. Most accesses go to the same file as before. */
+  /** The most recently used entry, if known. Most accesses go to the same file as before. */
   #newest: Entry | undefined;
 
   constructor(disk: Disk, filesMax: number) {
@@ -50,7 +50,6 @@ export class OpenFiles {
     this.#entries.delete(path);
   }
 
-  /** Closes everything in `folder`. */
   closeIn(folder: string): void {
     for (const path of this.#entries.keys()) if (path.startsWith(`${folder}/`)) this.close(path);
   }

@@ -69,7 +69,7 @@ function show({ clusterName, brokerName }: StoreOwner): string {
   return `broker "${brokerName}" of cluster "${clusterName}"`;
 }
 
-/** Also undefined if the process died while writing the file. */
+/** Also returns undefined if the file is incomplete because the process died while writing it. */
 function findOwner(
   disk: Disk,
   path: string,

@@ -22,7 +22,7 @@ export interface SegmentsDeps {
   readonly root: string;
   readonly files: OpenFiles;
   readonly remover: FileRemover;
-  /** Folders to sync before anything relies on the names in them. */
+  /** Folders that must be synced before anything relies on the file names in them. */
   readonly unsyncedFolders: Set<string>;
   /** For a log whose files are in several folders. */
   readonly spread?: LogFolders | undefined;
@@ -30,7 +30,7 @@ export interface SegmentsDeps {
   readonly onFolder?: (folder: string) => void;
 }
 
-/** Which faults are accepted in the files of a folder. */
+/** Which faults `load` accepts in the files of a folder. */
 export type LoadMode =
   /** No faults, as in RocketMQ. */
   | 'strict'
@@ -45,7 +45,7 @@ export class Segments {
   readonly #deps: SegmentsDeps;
   /** Position of each file's first byte, ascending. */
   #starts: number[] = [];
-  /** The last path, because most accesses go to the same file as before. */
+  /** The most recently used path. It is cached because most accesses go to the same file as before. */
   #path = '';
   #pathStart = -1;
   /** Whether other brokers may have the same bytes, so that damage can be repaired. */
@@ -87,9 +87,8 @@ export class Segments {
   }
 
   /**
-   * Like `load`, if it is known that there must be files from `start` to `end`. Creates missing
-   * files, restores the size of short ones, and returns how many there were. Lost data reads as
-   * zeros.
+   * Like `load`, for a folder that must have files from `start` to `end`. Creates missing files,
+   * extends short files, and returns the number of both. Lost data reads as zeros.
    */
   restore(start: number, end: number): number {
     const { files } = this.#deps;
@@ -119,7 +118,6 @@ export class Segments {
     this.#starts = Array.from({ length }, (_, index) => start + index * this.fileBytes);
   }
 
-  /** Handles the removal of files. */
   get remover(): FileRemover {
     return this.#deps.remover;
   }
@@ -192,8 +190,8 @@ export class Segments {
     this.#pathStart = -1;
     const file = this.#deps.files.open(this.pathOf(start), 'create');
     file.resize(this.fileBytes);
-    // An array that grows by `push` reserves 16 more items: too much memory for tens of thousands
-    // of queues.
+    // Use `concat`, because `push` reserves 16 more items. That is too much memory for tens of
+    // thousands of queues.
     this.#starts = this.#starts.concat(start);
     this.#deps.unsyncedFolders.add(this.folderOf(start));
   }
@@ -212,8 +210,8 @@ export class Segments {
   }
 
   /**
-   * Call it before the first bytes of the log's file at `start` are written. Returns false if that
-   * file had to be removed, because it was in the wrong folder.
+   * Call it before the first write to the log file at `start`. If that file is in the wrong folder,
+   * removes the file and returns false.
    */
   expect(start: number, hasEntries: boolean): boolean {
     const { files, root, spread } = this.#deps;
@@ -223,10 +221,7 @@ export class Segments {
     return false;
   }
 
-  /**
-   * Marks this folder, if it exists, and those above it as unsynced, because their names may not be
-   * durable.
-   */
+  /** Marks this folder (if it exists) and its parents as unsynced: their names may not be durable. */
   noteUnsynced(): void {
     const { files, root, spread, unsyncedFolders } = this.#deps;
     for (const start of spread ? this.#starts : []) unsyncedFolders.add(this.folderOf(start));
@@ -272,8 +267,9 @@ export class Segments {
   }
 
   /**
-   * Like `read`, for files that can be rebuilt. Overwrites unreadable pages with zeros, so that they
-   * are ordinary damage and the repair can write parts of them. No half entry stays before such a page.
+   * Like `read`, for files that can be rebuilt. Overwrites unreadable pages with zeros, so that the
+   * repair treats them as ordinary damage and can write into them. An entry that extends into such a
+   * page is cleared completely.
    */
   readOrClear(into: Buffer, position: number, entryBytes = 1): number {
     try {
@@ -284,7 +280,7 @@ export class Segments {
     const end = Math.min(position + into.length, this.end);
     for (let at = position - ((position % this.fileBytes) % PAGE_BYTES); at < end; ) {
       const page = Buffer.alloc(this.rangeAt(at, PAGE_BYTES).bytes);
-      // A file that cannot be opened is not damaged: this throws.
+      // `fileAt` throws if the file cannot be opened, because that error does not mean damage.
       const file = this.fileAt(at);
       if (!this.tryRead(page, at)) {
         const [inFile, half] = [at % this.fileBytes, at % entryBytes];
@@ -308,17 +304,14 @@ export class Segments {
     return copy;
   }
 
-  /**
-   * Truncates the file at `position` and restores its size, so that the rest is zeros without
-   * writing them.
-   */
+  /** Zeroes the file from `position` on without writing: truncates it, then restores its size. */
   clearFrom(position: number): void {
     const file = this.fileAt(position);
     file.resize(position % this.fileBytes);
     file.resize(this.fileBytes);
   }
 
-  /** Removes the first file. After a `DiskError` the file still counts, so that there is no gap. */
+  /** Removes the first file. After a `DiskError` the file stays listed, so that there is no gap. */
   removeFirst(): void {
     this.#remove(this.#starts[0]);
     this.#starts.shift();
@@ -348,7 +341,8 @@ export class Segments {
     const { files, remover, spread, unsyncedFolders } = this.#deps;
     files.close(this.pathOf(start));
     remover.discard(this.pathOf(start));
-    // If a power failure kept a later removal on another disk and lost this one, there would be a gap.
+    // With several disks, sync at once. Otherwise a power failure could undo this removal but keep a
+    // later one on another disk, which would leave a gap.
     if (spread === undefined) unsyncedFolders.add(this.folder);
     else files.disk.syncFolder(this.folderOf(start));
     spread?.forget(start);

@@ -24,7 +24,7 @@ export class StoreError extends Error {
   }
 }
 
-/** Any other error is a bug and must end the process. */
+/** Returns a `DiskError`. Rethrows any other error, which is a bug and must end the process. */
 export function requireDiskError(error: unknown): DiskError {
   if (error instanceof DiskError) return error;
   throw error;

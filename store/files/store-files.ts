@@ -11,7 +11,7 @@ import { StoreError } from './store-error.ts';
 
 /** The format of a new store. */
 const FORMAT_VERSION = 1;
-/** The log may have DLedger entries, which older versions would mistake for the end of the log. */
+/** The format of a log that may have DLedger entries. Older versions would take one for the end. */
 const ENTRIES_FORMAT = 2;
 const TEXT_BYTES_MAX = 4096;
 /** The text in our `abort` file. RocketMQ and version 0.1 write digits. */
@@ -19,7 +19,7 @@ const OWN_ABORT = 'gantry';
 const RENAMED_ABORT = 'gantry-stopped';
 const NOT_OURS = /^(?:lost\+found$|\.)/;
 
-/** Refuses a store written by a newer version; otherwise writes the format version. */
+/** Refuses a store written by a newer version. Otherwise writes the format version. */
 export function requireFormat(disk: Disk, folder: string): void {
   const path = `${folder}/gantry.json`;
   const found = disk.exists(path) ? readVersion(disk, path) : undefined;
@@ -49,7 +49,7 @@ function readVersion(disk: Disk, path: string): number | undefined {
   return match === null ? undefined : Number(match[1]);
 }
 
-/** Lists subfolders, without hidden ones and those that ext4 creates in the root of a disk. */
+/** Lists subfolders, except hidden folders and ext4's `lost+found`. */
 export function foldersIn(disk: Disk, folder: string): string[] {
   return disk
     .list(folder)
@@ -76,33 +76,31 @@ export function hasAbort(disk: Disk, folder: string): boolean {
   return disk.exists(`${folder}/abort`);
 }
 
-/** An empty file is ours too: its text may not have reached the disk. */
+/** Whether Gantry wrote `abort`. An empty file counts too: its text may not have reached the disk. */
 export function hasOwnAbort(disk: Disk, folder: string): boolean {
   return hasAbort(disk, folder) && !/^\d/.test(readText(disk, `${folder}/abort`));
 }
 
-/**
- * Writes the file `abort`. Until `removeAbort`, it tells the next start that the store was not
- * closed.
- */
+/** Writes the file `abort`. If the next start finds this file, the store was not closed cleanly. */
 export function writeAbort(disk: Disk, folder: string): void {
   const path = `${folder}/abort`;
   if (disk.exists(`${folder}/${RENAMED_ABORT}`)) disk.rename(`${folder}/${RENAMED_ABORT}`, path);
   writeText(disk, path, OWN_ABORT);
-  // Earlier versions leave no renamed file. After a clean stop `gantry-log-end` is not needed.
+  // Earlier versions leave no `gantry-stopped`. Reuse `gantry-log-end`, which a clean stop made
+  // obsolete.
   const logEnd = `${folder}/gantry-log-end`;
   if (!disk.exists(path) && disk.exists(logEnd)) {
     writeText(disk, logEnd, OWN_ABORT, true);
     disk.rename(logEnd, path);
   }
-  // Throws if the file is still missing, because nobody would notice a crash.
+  // Throws if `abort` is still missing, because the next start would not notice a crash.
   disk.open(path, 'create').close();
   disk.syncFolder(folder);
 }
 
 /**
- * On a full disk the file stays empty or absent: the store must still open, so that it can be read
- * and cleaned.
+ * Writes `text` to the file. If the disk is full, leaves the file empty or absent, because the store
+ * must still open so that it can be read and cleaned.
  */
 export function writeText(disk: Disk, path: string, text: string, isSynced = false): void {
   let file: OpenFile | undefined;

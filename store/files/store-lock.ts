@@ -1,10 +1,10 @@
 /**
- * Keeps other processes out of a store, and out of the folders of its log: a copied file may name
- * another root and the same log.
+ * Keeps other processes out of a store, and out of the folders of its log: a copied configuration file
+ * may name another root but the same log.
  *
  * The lock of a log folder is inside that folder, so it holds under every path, link and mount. It is
- * in a subfolder, because RocketMQ takes every file there for a part of the log. DLedger does not skip
- * subfolders either, so a member of a DLedger group keeps its locks beside the folders.
+ * in a subfolder, because RocketMQ treats every file in a log folder as a part of the log. DLedger does
+ * not skip subfolders either, so a member of a DLedger group keeps its locks beside the folders.
  */
 import { type Disk, DiskError, type FolderLock, makeDurableFolder } from '../../runtime/mod.ts';
 import { notedFolders } from './log-folders.ts';
@@ -13,7 +13,6 @@ import { storeFolders } from './store-files.ts';
 
 const LOCK_FOLDER = '.gantry-lock';
 
-/** The options of the store that matter here. */
 interface LockOptions {
   readonly folder: string;
   readonly commitLogFolder?: string;
@@ -23,8 +22,8 @@ interface LockOptions {
 }
 
 /**
- * Throws a `StoreError` if one of the folders is in use. `requireUsable` runs when the root is locked,
- * and before a missing log folder is created.
+ * Throws a `StoreError` if one of the folders is in use. `requireUsable` is called after the root is
+ * locked, and before a missing log folder is created.
  */
 export async function lockStore(
   disk: Disk,
@@ -52,7 +51,7 @@ export async function lockStore(
   }
 }
 
-/** Earlier versions and RocketMQ let everybody read their files. Unrelated files are not changed. */
+/** Restricts access to the store's own files. Earlier versions and RocketMQ let everybody read them. */
 function makeStorePrivate(disk: Disk, options: LockOptions): void {
   if (disk.makePrivate === undefined) return;
   for (const folder of logFoldersOf(options)) disk.makePrivate(folder);
@@ -75,7 +74,7 @@ async function lockLogFolder(
   folder: string,
 ): Promise<FolderLock[]> {
   const isInside = options.dledgerId === undefined;
-  // The folder's disk may not be mounted. `openLogFolders` refuses the store then.
+  // The folder's disk may not be mounted. In that case `openLogFolders` refuses the store.
   const isGone = !disk.exists(folder) && notedFolders(disk, options.folder).includes(folder);
   if (isInside && isGone) return [];
   const locked = isInside ? folder : `${folder}${LOCK_FOLDER}`;

@@ -1,6 +1,6 @@
 /**
- * Reads of an index file that survive a bad page. The page is overwritten with zeros, which lead to no
- * message. Otherwise no key could be added there, and the store would refuse all messages.
+ * Reads an index file even if a page is unreadable. The page is overwritten with zeros, which refer to
+ * no message. Otherwise no key could be added to that page, and the store would refuse all messages.
  */
 import type { OpenFile } from '../../runtime/mod.ts';
 import type { ColdFiles } from '../files/cold-files.ts';

@@ -1,9 +1,9 @@
 /**
- * One file of the message index: RocketMQ's hash table on disk. It leads from the hash of
- * `topic#key` to log offsets, newest first.
+ * One file of the message index: RocketMQ's hash table on disk. It maps the hash of `topic#key` to log
+ * offsets, newest first.
  *
- * Entries are appended to a buffer and written many at once. Slots are changed in memory and
- * written later, page by page; until then the file's slots are out of date.
+ * Entries are appended to a buffer and written many at once. Slots are changed in memory and written
+ * later, page by page; until then the file's slots are out of date.
  */
 
 import {
@@ -39,7 +39,7 @@ export interface IndexQuery {
   readonly beginMs: number;
   readonly endMs: number;
   readonly hitsMax: number;
-  /** Only messages before this log offset. */
+  /** Finds only messages before this log offset. */
   readonly before?: number;
 }
 
@@ -63,7 +63,7 @@ export class IndexFile {
   #next = 1;
   /** Undefined until the first slot is needed. */
   #loadedSlots: IndexSlots | undefined;
-  /** This process has created the file, and has not used a slot of it yet. */
+  /** Whether this process created the file and has not used any of its slots yet. */
   #isNew = false;
   #staged: Buffer | undefined;
   #stagedView: DataView = NO_VIEW;
@@ -111,7 +111,7 @@ export class IndexFile {
     return this.#next >= this.#size.entries;
   }
 
-  /** Whether the file can be a later state of the file that `header` describes. */
+  /** Whether this file could have grown from the state that `header` describes. */
   hasGrownFrom(header: Buffer): boolean {
     const wasEmpty = header.readInt32BE(AT.next) <= 1;
     return (
@@ -144,14 +144,14 @@ export class IndexFile {
     this.begin(endTime, endOffset);
   }
 
-  /** Like `create`, if the empty file is already durable. */
+  /** Like `create`, for an empty file that already exists and is durable. */
   begin(endTime: number, endOffset: number): void {
     this.#isNew = true;
     this.#beginTime = this.#endTime = endTime;
     this.#beginOffset = this.#endOffset = endOffset;
   }
 
-  /** Lets this new file use the memory of the `full` file. All files before `full` must be written. */
+  /** Lets this new file reuse the slot memory of `full`. All files before `full` must be written. */
   takeMemoryOf(full: IndexFile): void {
     this.#loadSlots(full.#loadedSlots);
   }
@@ -180,10 +180,7 @@ export class IndexFile {
     return header;
   }
 
-  /**
-   * Touches the slots of the first `count` hashes, so that adding these entries does not wait for
-   * memory.
-   */
+  /** Reads the slots of the first `count` hashes into the CPU cache, so that adding them is faster. */
   prefetch(hashes: Int32Array, count: number): number {
     let mixed = 0;
     for (let index = 0; index < count; index++) {
@@ -192,7 +189,7 @@ export class IndexFile {
     return mixed;
   }
 
-  /** The pages that writes change only in part: header, end of the slots, end of the entries. */
+  /** The pages that writes change only in part: the header, the last slots and the last entries. */
   listRanges(): FileRange[] {
     const positions = [0, this.#entryAt(0), this.#entryAt(this.#stagedFirst)];
     return positions.map((position) => ({ path: this.path, position, bytes: 1 }));
@@ -220,10 +217,7 @@ export class IndexFile {
     this.#endOffset = logOffset;
   }
 
-  /**
-   * Adds the log offsets of matching entries to `hits`, newest first; returns how many entries it
-   * read.
-   */
+  /** Adds the log offsets of matches to `hits`, newest first. Returns the number of entries read. */
   collect(query: IndexQuery, hits: number[], readsMax: number): number {
     const { hash, beginMs, hitsMax } = query;
     const begin = this.beginTime;
@@ -256,7 +250,7 @@ export class IndexFile {
     return isInRange && this.#entryView.getInt32(ENTRY.hash) === hash;
   }
 
-  /** The number of a message's entry, so that a later page need not walk the chain from its head. */
+  /** Finds a message's entry number, so that a paged query can resume in the middle of the chain. */
   #findEntry(hash: number, logOffset: number): number | undefined {
     if (logOffset > this.#endOffset) return undefined;
     let low = 1;
@@ -275,7 +269,7 @@ export class IndexFile {
     return readViewLong(this.#entryView, ENTRY.logOffset);
   }
 
-  /** Whether a slot or an entry can refer to this number; 0 ends a chain. */
+  /** Whether `number` is a valid reference to an entry. 0 is valid and ends a chain. */
   #mayBe(number: number): boolean {
     return number >= 0 && number < this.#next;
   }
@@ -299,8 +293,7 @@ export class IndexFile {
       if (this.#entryView.getInt32(ENTRY.previous) === 0) slots--;
     }
     if (last + 1 === this.#next) return header;
-    // Entries store whole seconds, so round up: the end time must not be earlier than the last
-    // entry.
+    // Round up, because entries store whole seconds and the end time must not precede the last entry.
     const endTime = this.#beginTime + (this.#entryView.getInt32(ENTRY.seconds) + 1) * 1000;
     writeLong(header, Math.min(this.#endTime, endTime), AT.endTime);
     writeLong(header, readViewLong(this.#entryView, ENTRY.logOffset), AT.endOffset);
@@ -318,10 +311,7 @@ export class IndexFile {
     this.#stagedFirst = this.#next;
   }
 
-  /**
-   * Writes all new entries and up to `bytesMax` of changed slots; returns true when nothing is
-   * left.
-   */
+  /** Writes all new entries and up to `bytesMax` of changed slots. Returns true if nothing is left. */
   writeSome(bytesMax: number): boolean {
     this.writeEntries();
     this.#loadedSlots?.writeSome(bytesMax);
@@ -337,15 +327,13 @@ export class IndexFile {
     return this.#loadedSlots?.isMarkWritten !== false;
   }
 
-  /**
-   * Ends a written file before it is full. It then counts as full, and no slot refers to the rest.
-   */
+  /** Closes a written file to new entries. It then counts as full; no slot refers to its unused part. */
   seal(): void {
     this.#next = this.#size.entries;
     this.#stagedFirst = this.#next;
   }
 
-  /** Writes `header`, an earlier result of `copyHeader`, or the current header. */
+  /** Writes the current header, or `header`, which must be an earlier result of `copyHeader`. */
   writeHeader(header: Buffer = this.copyHeader()): void {
     this.#file.write(header, 0);
   }
@@ -414,7 +402,7 @@ export class IndexFile {
     return HEADER_BYTES + this.#size.slots * SLOT_BYTES + number * ENTRY_BYTES;
   }
 
-  /** The entries of a popular key are close to each other, so the preceding entries are read too. */
+  /** Reads an entry and those just before it, because a popular key's entries are close together. */
   #readInChain(number: number): boolean {
     if (number >= this.#stagedFirst && this.#staged !== undefined) return this.#readEntry(number);
     const block = chainBlock;
@@ -476,12 +464,12 @@ export class IndexFile {
 }
 
 /**
- * The first slot from `index` on that refers to no entry before `next`; `count` if there is none. A
- * function of its own, because a start after a crash calls it for millions of slots.
+ * The first slot from `index` on whose entry number is not below `next`, or `count` if there is none.
+ * This is a separate function for speed: recovery after a crash checks millions of slots.
  */
 function wrongSlot(view: DataView, index: number, count: number, next: number): number {
   let at = index;
-  // Read as unsigned, a negative number is too large as well.
+  // `>>> 0` turns a negative number into a large one, so that it fails the test too.
   while (at < count && view.getInt32(at * SLOT_BYTES) >>> 0 < next) at++;
   return at;
 }

@@ -33,7 +33,7 @@ export class IndexFolder {
   readonly #folder: string;
   readonly #size: IndexSize;
   #next: NextFile | undefined;
-  /** Files with bytes that a power failure would lose. */
+  /** Files with changes that are not synced yet. */
   readonly unsynced = new Set<string>();
 
   constructor(deps: IndexFolderDeps, folder: string, size: IndexSize) {
@@ -75,7 +75,7 @@ export class IndexFolder {
     return found;
   }
 
-  /** Does the work of `createAfter` in the background; returns true when it has ended. */
+  /** Creates the file for `createAfter` in the background. Returns true once that work has ended. */
   prepareAfter(before: string | undefined): boolean {
     if (this.#next !== undefined) return this.#next.state !== 'running';
     const next: NextFile = { state: 'running' };
@@ -99,14 +99,14 @@ export class IndexFolder {
     return file;
   }
 
-  /** The new file continues where another one ended. */
+  /** Creates a file that continues where the previous file ended. */
   create(wanted: bigint, endTime: number, endOffset: number): IndexFile {
     const file = new IndexFile(this.#deps, this.#pathOf(this.#freeName(wanted)), this.#size);
     this.#createNow(file, endTime, endOffset);
     return file;
   }
 
-  /** The process may have died after it had created the file, and before the file was durable. */
+  /** Marks the newest file as unsynced, because the process may have died before it was durable. */
   #noteUnsynced(newest: IndexFile | undefined): void {
     if (newest === undefined) return;
     this.unsynced.add(newest.path);
@@ -149,7 +149,7 @@ export class IndexFolder {
     });
   }
 
-  /** Ends the work in the background. The file may exist then. */
+  /** Stops the background creation of the next file, which may or may not exist afterwards. */
   #takeNext(): NextFile | undefined {
     const next = this.#next;
     this.#next = undefined;
@@ -157,7 +157,7 @@ export class IndexFolder {
     return next;
   }
 
-  /** RocketMQ names the files by local time. Names must ascend even if the clock goes back. */
+  /** The next file's name: the local time, as in RocketMQ. Names ascend even if the clock goes back. */
   #nameAfter(before: string | undefined): bigint {
     const byClock = BigInt(nameFor(this.#deps.clock.wallMs()));
     const byOrder = before === undefined ? 0n : BigInt(before) + 1n;

@@ -1,7 +1,8 @@
 /**
  * The slots of an index file: for each slot, the number of its newest entry. Slots are read page by
- * page when they are first needed, changed in memory, and written later. These pages match the file's
- * pages, because the system must first read a page that is written only in part.
+ * page when they are first needed, changed in memory, and written later. The pages in memory are
+ * aligned with the file's pages, because a write to a part of a page makes the system read that page
+ * first.
  *
  * The next file takes over this memory, page by page. Otherwise the 20 MB of each full file would stay
  * until the next full garbage collection, which may be hours away.
@@ -19,11 +20,11 @@ const UNREAD = 0;
 const AS_ON_DISK = 1;
 const CHANGED = 2;
 
-/** Above this size glibc always maps memory by itself, and gives it back when it is freed. */
+/** From this size on, glibc always uses `mmap`, and returns freed memory to the system. */
 const MAPPED_BYTES_MIN = 33 * 1024 * 1024;
 const SMALL_BYTES_MAX = 1024 * 1024;
 
-/** Allocates more than needed, so that the system gets the memory back. Unused pages cost nothing. */
+/** Allocates extra, so that the memory returns to the system when freed. Unused pages cost nothing. */
 function allocateZeros(bytes: number): Buffer {
   if (bytes <= SMALL_BYTES_MAX) return Buffer.alloc(bytes);
   return Buffer.alloc(Math.max(bytes, MAPPED_BYTES_MIN)).subarray(0, bytes);
@@ -40,7 +41,7 @@ export interface SlotsPlace {
 
 export class IndexSlots {
   readonly #place: SlotsPlace;
-  /** In the format of the file. The system allocates this memory page by page, on first access. */
+  /** The slots, in the format of the file. The system allocates each page on its first access. */
   readonly #bytes: Buffer;
   readonly #view: DataView;
   readonly #pages: Uint8Array;
@@ -48,17 +49,17 @@ export class IndexSlots {
   readonly #shift: number;
   #changedPages = 0;
   /**
-   * `writeSome` cycles through the pages. These are the next page and the number of pages left to
-   * visit since `mark`.
+   * `writeSome` cycles through the pages. `#nextPage` is the page that it visits next. `#markedPages`
+   * is the number of pages that it must still visit after `mark`.
    */
   #nextPage = 0;
   #markedPages = 0;
-  /** The full file whose unwritten pages are still in this memory. */
+  /** The slots of the previous, full file, whose unwritten pages are still in this memory. */
   #former: IndexSlots | undefined;
-  /** The next file has taken over the memory: only changed pages are still valid. */
+  /** Whether the next file has taken over the memory. If so, only the changed pages are still valid. */
   #isHandedOver = false;
 
-  /** `former` must not change any more, and the slots of all files before it must be written. */
+  /** `former` must not change any more, and the slots of all earlier files must be written. */
   constructor(place: SlotsPlace, former?: IndexSlots) {
     this.#place = place;
     this.#bytes = former === undefined ? allocateZeros(place.count * SLOT_BYTES) : former.#bytes;
@@ -74,7 +75,7 @@ export class IndexSlots {
     return this.#changedPages === 0;
   }
 
-  /** Whether the changes before `mark` are written; later ones need not be. */
+  /** Whether all changes made before `mark` are written. Later changes do not count. */
   get isMarkWritten(): boolean {
     return this.#markedPages <= 0;
   }
@@ -83,7 +84,7 @@ export class IndexSlots {
     this.#markedPages = this.isWritten ? 0 : this.#pages.length;
   }
 
-  /** Like `at`, but undefined if the file has the slot's value and the memory does not. */
+  /** Like `at`, but returns undefined if the slot's value would have to be read from the file. */
   peek(slot: number): number | undefined {
     const state = this.#pages[this.#pageOf(slot)];
     if (this.#isHandedOver) return state === CHANGED ? this.at(slot) : undefined;
@@ -129,7 +130,7 @@ export class IndexSlots {
     this.#changedPages = this.#pages.length;
   }
 
-  /** Writes up to `bytesMax` of changed pages. After a `DiskError` they still count as changed. */
+  /** Writes up to `bytesMax` of changed pages. After a `DiskError` the pages still count as changed. */
   writeSome(bytesMax: number): void {
     const pages = this.#pages;
     for (let left = bytesMax; !this.isWritten && left > 0; ) {

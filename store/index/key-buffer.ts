@@ -1,8 +1,8 @@
 /** Keys waiting for the index, collected so that many are added at once. */
 
 /**
- * Number of keys to collect. It is exceeded while the index waits for the disk, and while writes
- * fail; then appends stop too.
+ * Number of keys to collect before they are added. The buffer grows beyond this number while the index
+ * waits for the disk, or while writes fail. Failing writes also stop appends.
  */
 export const BUFFERED_KEYS_MAX = 512;
 /** A buffer that has grown beyond this size shrinks when it is empty. */
@@ -23,7 +23,6 @@ export class KeyBuffer {
     this.times[place] = time;
   }
 
-  /** Drops the first `count` keys. */
   drop(count: number): void {
     this.hashes.copyWithin(0, count, this.count);
     this.offsets.copyWithin(0, count, this.count);

@@ -1,7 +1,8 @@
 /**
  * Finds messages by key: a folder of index files; new entries go to the newest one.
  *
- * Like queues, it is derived from the log: if it is deleted, it is rebuilt, which only takes time.
+ * Like the queues, the index is derived from the log. A deleted index is rebuilt, which only takes
+ * time.
  */
 import { javaHash, readLong } from '../../protocol/mod.ts';
 import { assert, DiskError, type FileRange, type Log } from '../../runtime/mod.ts';
@@ -14,11 +15,11 @@ import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 
 /** A query reads at most this many entries: a popular key could have millions. */
 const READS_MAX = 20_000;
-/** While the disk works in the background, keys wait in memory. Beyond this many, `add` blocks. */
+/** Maximum number of keys that wait in memory for background disk work. Beyond it, `add` blocks. */
 const WAITING_KEYS_MAX = 1 << 19;
-/** Waiting keys are added in slices of this size, twice as fast as new ones come. */
+/** Number of waiting keys that are added at a time. So keys are added twice as fast as they arrive. */
 const SLICE_KEYS = 2 * BUFFERED_KEYS_MAX;
-/** Files of `addBefore` are numbered from this far below the name of the file that follows them. */
+/** `addBefore` numbers its files starting this far below the name of the file that follows them. */
 const FILES_BEFORE = 1_000_000n;
 
 export interface KeyQuery {
@@ -27,11 +28,11 @@ export interface KeyQuery {
   readonly hitsMax: number;
   readonly beginMs: number;
   readonly endMs: number;
-  /** Only messages before this log offset. */
+  /** Finds only messages before this log offset. */
   readonly before?: number;
 }
 
-/** The state of the index that a start after a crash continues from. */
+/** The state of the index from which recovery continues after a crash. */
 export interface IndexMark {
   readonly name: string;
   readonly header: Buffer;
@@ -54,7 +55,7 @@ export function keyHash(hash: number): number {
 export class MessageIndex {
   readonly #deps: MessageIndexDeps;
   readonly #folder: IndexFolder;
-  /** Oldest first; all but the last are full. */
+  /** The index files, oldest first. All but the last are full. */
   #files: IndexFile[] = [];
   /** Full files that are not yet completely written. */
   readonly #unwritten: IndexFile[] = [];
@@ -64,7 +65,7 @@ export class MessageIndex {
   readonly #loggedDamage = new Set<string>();
   readonly #slots: number;
   #isLoading = false;
-  /** False during recovery, which does not return to the event loop. */
+  /** Whether keys may wait for background work. False during recovery, which blocks the event loop. */
   mayWait = false;
 
   constructor(deps: MessageIndexDeps, folder: string, size: IndexSize) {
@@ -73,7 +74,7 @@ export class MessageIndex {
     this.#folder = new IndexFolder(deps, folder, size);
   }
 
-  /** Files with bytes that a power failure would lose. */
+  /** Files with changes that are not synced yet. */
   get unsynced(): Set<string> {
     return this.#folder.unsynced;
   }
@@ -115,8 +116,8 @@ export class MessageIndex {
   }
 
   /**
-   * Opens the existing files after a crash of another broker, but only files that end at or before
-   * `trustedMs`. Returns whether all files were opened.
+   * Opens the files after another broker implementation has crashed. Discards files that end after
+   * `trustedMs`. Returns whether all files were kept.
    */
   loadUpTo(trustedMs: number): boolean {
     const files = this.#folder.list('afterCrash');
@@ -157,8 +158,8 @@ export class MessageIndex {
   }
 
   /**
-   * Adds an empty file for messages before `logOffset`, where the rest of the index begins. The
-   * caller fills it.
+   * Adds an empty file, which the caller fills with the keys of messages before `logOffset`. The
+   * existing index begins at `logOffset`.
    */
   addBefore(logOffset: number): IndexFile {
     this.#flushKeys();
@@ -176,7 +177,7 @@ export class MessageIndex {
     return file;
   }
 
-  /** The end of the files before `logOffset`, where the rest begins; -1 if there are none. */
+  /** The end offset of the last file that begins before `logOffset`, or -1 if there is none. */
   endBefore(logOffset: number): number {
     return this.#files.findLast(({ beginOffset }) => beginOffset < logOffset)?.endOffset ?? -1;
   }
@@ -188,7 +189,6 @@ export class MessageIndex {
     this.#files = this.#files.filter((file) => file === newest || file.isFull);
   }
 
-  /** Removes the whole index. */
   clear(): void {
     this.#buffered.drop(this.#buffered.count);
     this.#unwritten.length = 0;
@@ -212,8 +212,9 @@ export class MessageIndex {
   }
 
   /**
-   * Adds buffered keys to the files as far as possible without waiting for the disk, and prepares the
-   * next keys in the background. Returns true if no key is left. All other methods block to add them.
+   * Adds as many buffered keys as possible without waiting for the disk, and prepares the files for the
+   * rest in the background. Returns true if no key is left. All other methods block until the keys are
+   * added.
    */
   catchUp(): boolean {
     const { count } = this.#buffered;
@@ -294,7 +295,7 @@ export class MessageIndex {
     file.writeEntries();
   }
 
-  /** The current state, for `loadAt`. Valid once `isMarkWritten` and the files are synced. */
+  /** The current state, for `loadAt`. It is valid once `isMarkWritten` is true and files are synced. */
   mark(): IndexMark | undefined {
     this.#flushKeys();
     const file = this.#files.at(-1);
@@ -306,10 +307,7 @@ export class MessageIndex {
     return this.#unwritten.length === 0 && this.#files.at(-1)?.isMarkWritten !== false;
   }
 
-  /**
-   * Like `mark`, for the state before the message at `logOffset`; undefined if the index was empty
-   * then.
-   */
+  /** Like `mark`, for the state before the message at `logOffset`. Undefined if that state is empty. */
   markBefore(logOffset: number): IndexMark | undefined {
     while (!this.writeSome(Number.POSITIVE_INFINITY));
     const file = this.#files.findLast((candidate) => candidate.beginOffset < logOffset);
@@ -374,10 +372,7 @@ export class MessageIndex {
     }
   }
 
-  /**
-   * Adds the buffered keys to the files. Keys that could not be added because of a disk error are
-   * kept.
-   */
+  /** Adds the buffered keys to the files. After a disk error, the remaining keys stay in the buffer. */
   #flushKeys(count: number = this.#buffered.count): void {
     if (this.#deps.cold.isTrying) {
       this.#flushInAttempt(count);
@@ -394,7 +389,7 @@ export class MessageIndex {
     this.#buffered.drop(done);
   }
 
-  /** Loads the slots of the keys first, because the attempt must not end between two keys. */
+  /** Adds keys in a `ColdFiles` attempt. Loads all their slots first, so that it cannot stop midway. */
   #flushInAttempt(count: number): void {
     const [{ cold }, file] = [this.#deps, this.#files.at(-1)];
     if (count > 0 && file?.slots.isLoaded === false) {
@@ -418,7 +413,7 @@ export class MessageIndex {
     this.#endOffset = logOffset;
   }
 
-  /** `endOffset`: keys of messages before it are not added. */
+  /** Adds the next file. Keys of messages before `endOffset` are not added to it. */
   #addFile(full: IndexFile | undefined, endOffset = full?.endOffset ?? 0): IndexFile {
     full?.writeEntries();
     const file = this.#folder.createAfter(full?.name, full?.endTime ?? 0, endOffset);

@@ -13,29 +13,29 @@ import {
 const JOURNAL_KINDS = [
   /** The group has consumed the queue up to the offset. */
   'commit',
-  /** The queue's next message gets the offset. Used for a queue without messages in the log. */
+  /** Sets the offset of the queue's next message. Used for a queue without messages in the log. */
   'end',
   'remove',
-  /** Removes all queues whose names begin with the name. */
+  /** Removes all queues whose names begin with `name`. */
   'removeAll',
   /** Removes the group's offsets in all queues. */
   'removeGroup',
 ] as const;
 
-/** Members that a kind does not need are empty or 0. */
+/** Members that a kind of change does not use are empty or 0. */
 export type JournalChange = readonly [
   kind: (typeof JOURNAL_KINDS)[number],
   name: string,
   group: string,
   offset: number,
   /**
-   * In a commit: the group has consumed all before this log offset. It overrides `offset`. In an end:
-   * the store time of the last message, if that message is in tiered storage.
+   * For `commit`: the log offset before which the group has consumed everything. It overrides `offset`.
+   * For `end`: the store time of the last message, if that message is in tiered storage.
    */
   position?: number,
 ];
 
-/** What the changes of one record share. */
+/** The facts about a log record that all of its changes share. */
 export interface ChangeRecord {
   readonly logOffset: number;
   readonly size: number;
@@ -48,7 +48,7 @@ export interface LightChange {
   readonly name: string;
   readonly group: string;
   readonly offset: number;
-  /** False if the record has no offset, because its writer did not know lite topics. */
+  /** False if the record states no offset, because the version that wrote it had no lite topics. */
   readonly isStated: boolean;
   readonly position: number | undefined;
   readonly record: ChangeRecord;
@@ -58,7 +58,7 @@ export function encodeJournal(changes: readonly JournalChange[]): Buffer {
   return Buffer.from(JSON.stringify(changes));
 }
 
-/** Skips kinds that this version does not know. */
+/** Parses the body of a journal record. Skips kinds of changes that this version does not know. */
 export function journalChanges(body: string, record: ChangeRecord): LightChange[] {
   return parseList(body)
     .filter(isJournalChange)
@@ -73,7 +73,7 @@ export function journalChanges(body: string, record: ChangeRecord): LightChange[
     }));
 }
 
-/** Skips the names that RocketMQ cannot store either. */
+/** The changes that a message makes. Skips queue names that RocketMQ cannot store either. */
 export function messageChanges(properties: PropertyLookup, record: ChangeRecord): LightChange[] {
   const names = splitList(properties.get(PROPERTY.INNER_MULTI_DISPATCH));
   const offsets = splitList(properties.get(PROPERTY.INNER_MULTI_QUEUE_OFFSET));
@@ -97,7 +97,7 @@ export function messageChange(
   return { kind: 'message', name, group: '', offset, isStated, position: undefined, record };
 }
 
-/** Most lists have one item, and a search is cheaper than `split`. */
+/** Splits at commas. Most lists have one item, and `includes` is cheaper than `split`. */
 export function splitList(text: string | undefined): string[] {
   if (text === undefined) return [];
   return text.includes(',') ? text.split(',') : [text];

@@ -1,8 +1,9 @@
 /**
- * Saves the table of light queues from time to time, so that a start scans only the log after it. The
- * larger the table, the less often it is saved. While nothing changes, only its log offset moves.
+ * Saves the table of light queues from time to time, so that startup must scan only the newer part of
+ * the log. The larger the table, the less often it is saved. While nothing changes, only the log offset
+ * in the file is updated.
  *
- * Invariant: the file in place names only entries and a part of the log that are durable.
+ * Invariant: the saved table refers only to entries and log records that are durable.
  */
 import {
   type BackgroundDisk,
@@ -19,9 +20,9 @@ import { encodeHeader, encodePage, HEADER_BYTES, type TableHeader } from './tabl
 export const TABLE_FILE = 'table';
 const TICK_MS = 1000;
 const SLICE_DELAY_MS = 1;
-/** About a millisecond of work. */
+/** Number of pages saved in one slice, which is about a millisecond of work. */
 const SLICE_PAGES = 8;
-/** A table of a million queues is saved every minute, or after this many log bytes for each queue. */
+/** A table of a million queues is saved once a minute, or after `LOG_BYTES_PER_QUEUE` per queue. */
 const PAUSE_MS_PER_QUEUE = 0.06;
 const LOG_BYTES_PER_QUEUE = 256;
 const LOG_BYTES_MIN = 256 * 1024 * 1024;
@@ -48,7 +49,7 @@ interface Round {
 }
 
 export class LightCheckpoint {
-  /** The header of the file in place; undefined if there is none. */
+  /** The header of the saved table file; undefined if there is no such file. */
   saved: TableHeader | undefined;
   readonly #parts: LightCheckpointParts;
   readonly #path: string;
@@ -62,7 +63,7 @@ export class LightCheckpoint {
     this.#path = `${parts.folder}/${TABLE_FILE}`;
   }
 
-  /** A start needs the log from this offset on; infinite if it needs none. */
+  /** Log offset from which the next start needs the log; infinite if it does not need the log. */
   get neededFrom(): number {
     return Math.min(this.#parts.state.unsavedFrom, this.#round?.unsavedFrom ?? Infinity);
   }
@@ -118,7 +119,7 @@ export class LightCheckpoint {
     }
   }
 
-  /** For a stop: saves what has changed. Throws `DiskError`. */
+  /** Saves any unsaved changes when the store stops. Throws `DiskError`. */
   finish(): void {
     this.cancelRound();
     if (this.#parts.state.unsavedFrom < Number.POSITIVE_INFINITY) this.saveNow();
@@ -149,7 +150,7 @@ export class LightCheckpoint {
     }
   }
 
-  /** This write needs no sync: the former offset is right too. */
+  /** Updates only the log offset in the file. No sync is needed, since the old offset is valid too. */
   #moveLogEnd(): void {
     const { files, flushedEnd, state } = this.#parts;
     const logEnd = state.end;

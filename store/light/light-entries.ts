@@ -16,14 +16,14 @@ import type { FileRange } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
 
 export const ANCHORS = 3;
-/** The offsets that each link may skip. */
+/** For each of the four links, the number of queue offsets that it may skip. */
 export const LINK_STEPS: readonly number[] = [1, 32, 1024, 32_768];
 export const ENTRIES_FILE_BYTES = 16 * 1024 * 1024;
 
 const ENTRY_BYTES = 64;
 const AT = { queueOffset: 8, size: 16, tagsHash: 20, queue: 24, checksum: 28, links: 32 };
 const CHUNK_ENTRIES = 4096;
-/** Written chunks that stay in memory, for consumers that keep up. */
+/** Number of written chunks that stay in memory, for consumers that keep up. */
 const CHUNKS_KEPT = 8;
 const PAGE_BYTES = 4096;
 
@@ -31,12 +31,12 @@ export interface LightEntry {
   readonly logOffset: number;
   readonly queueOffset: number;
   readonly size: number;
-  /** Whether the message's record states another offset in the queue, or no offset. */
+  /** Whether the message's record states a different queue offset than this entry, or none. */
   readonly isRenumbered: boolean;
   readonly tagsHash: number;
   /** The number of the queue in the table. */
   readonly queue: number;
-  /** Numbers of entries, or 0. */
+  /** The entry numbers that the links point to; 0 for no link. */
   readonly links: readonly number[];
 }
 
@@ -47,7 +47,7 @@ export class LightEntries {
   /** The number of the next entry. */
   end = 1;
   #writtenEnd = 1;
-  /** Entries from here on are in `#chunks`. Each chunk begins at a multiple of `CHUNK_ENTRIES`. */
+  /** Entries from this number on are in `#chunks`. Chunks begin at multiples of `CHUNK_ENTRIES`. */
   #memoryStart = 1;
   #chunks: DataView[] = [];
   readonly #read: Buffer = Buffer.alloc(ENTRY_BYTES);
@@ -103,7 +103,7 @@ export class LightEntries {
     return this.segments.rangeAt(position - (position % PAGE_BYTES), PAGE_BYTES);
   }
 
-  /** Throws `DiskError`; the entries that are not written then stay in memory. */
+  /** Writes the new entries. Throws `DiskError`; the unwritten entries then stay in memory. */
   writeOut(): void {
     const { segments } = this;
     while (this.#writtenEnd < this.end) {
@@ -122,7 +122,7 @@ export class LightEntries {
     }
   }
 
-  /** Drops the entries from `end` on. At a start, the files must have all entries before `end`. */
+  /** Drops the entries from `end` on. At startup, the files must have all entries before `end`. */
   endAt(end: number): void {
     this.#writtenEnd = Math.min(this.#writtenEnd, end);
     if (end < this.#memoryStart || end > this.end) {
@@ -139,8 +139,8 @@ export class LightEntries {
   }
 
   /**
-   * Removes files whose entries are all before `firstNeeded`. One such entry stays: it shows at a
-   * start that no file is missing.
+   * Removes the files whose entries are all before `firstNeeded`. At least one older entry stays, so
+   * that the next start can see that no file is missing.
    */
   removeBefore(firstNeeded: number): void {
     const { segments } = this;
@@ -173,7 +173,7 @@ function decode(view: DataView, at: number): LightEntry {
   };
 }
 
-/** The checksum covers the entry's number too, and is never 0, so that a page of zeros is damage. */
+/** The checksum also covers the entry's number. It is never 0, so a zeroed page counts as damaged. */
 function checksumOf(view: DataView, at: number, number: number): number {
   let sum = number | 0;
   for (let field = 0; field < ENTRY_BYTES; field += 4) {

@@ -1,6 +1,6 @@
 /**
- * Brings the records of the log to the light queues: gives a new message its offsets there, and
- * applies the changes of each record when it is confirmed.
+ * Connects the log to the light queues: assigns a new message its light queue offsets, and applies the
+ * changes of each record when the record is confirmed.
  */
 import {
   findLightNameProblem,
@@ -27,7 +27,7 @@ import type { LightState } from './light-state.ts';
 import { NO_NUMBER, SLOT_MASK } from './name-index.ts';
 import type { PendingChanges } from './pending-changes.ts';
 
-/** After the address of an IPv4 sender. */
+/** Position of the sender's port in a record, if the sender has an IPv4 address. */
 const BORN_PORT_AT = RECORD.bornHost + 4;
 
 export interface LightFeedParts {
@@ -76,8 +76,9 @@ export class LightFeed {
   }
 
   /**
-   * The properties to store for a new message of `topic` that names light queues; valid until the next
-   * call. Undefined if the offsets are right. Wrong offsets come from an earlier copy or from a client.
+   * Returns the properties of a new message with correct light queue offsets, valid until the next
+   * call. Returns undefined if the offsets are correct already. A copied message or a client may bring
+   * wrong ones.
    */
   assign(topic: string, buffer: Buffer, start: number, end: number): Buffer | undefined {
     const properties = this.#properties.read(buffer, start, end);
@@ -105,7 +106,7 @@ export class LightFeed {
     if (logEnd > state.end) state.end = logEnd;
   }
 
-  /** Forgets the changes of the records that end after `logEnd`, unless they are applied. */
+  /** Forgets the pending changes of the records that end after `logEnd`. */
   rollBack(logEnd: number): void {
     this.#parts.pending.rollBack(logEnd);
   }
@@ -138,7 +139,8 @@ export class LightFeed {
     const start = propertiesEnd - size;
     const { state } = this.#parts;
     state.journalStart = Math.min(state.journalStart, logOffset);
-    // A delayed message can name any topic, but it keeps the address of its sender.
+    // Ignore messages from clients. A delayed message can reach any topic, but keeps its sender's
+    // address.
     const isFromClient =
       (sysFlag & SYS_FLAG.bornHostIpv6) !== 0 || buffer.readInt32BE(start + BORN_PORT_AT) !== 0;
     if (logOffset < state.end || isFromClient) return;
@@ -147,7 +149,7 @@ export class LightFeed {
     this.#register(journalChanges(body, { logOffset, size, storeTimestamp, tagsHash: 0 }));
   }
 
-  /** A message can only be in the lite topic that it names, under its own topic. */
+  /** Whether a message may go to the queue `name`. Of all lite topics, only its own is allowed. */
   #mayFeed(name: string, ownName: string | undefined): boolean {
     const isAllowed = isLiteQueue(name) ? name === ownName : this.#parts.hasPlainQueues();
     return isAllowed && findLightNameProblem(name) === undefined;

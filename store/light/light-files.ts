@@ -1,9 +1,9 @@
 /**
- * The folder `gantry-light` through the life of a store: its start, its first light queue, a cut of
- * the log, its stop. A store that never had a light queue has no such folder.
+ * Manages the folder `gantry-light`: at startup, when the first light queue appears, when the log is
+ * cut, and when the store stops. A store that never had a light queue has no such folder.
  *
- * All of it is derived from the log. If it is damaged, or RocketMQ has written the store since, the
- * start builds it again from the whole log.
+ * The folder's content is derived from the log. It is rebuilt from the whole log at startup if it is
+ * damaged, or if RocketMQ wrote the store last.
  */
 import { feedsLightQueues, LIGHT_JOURNAL_TOPIC, PropertyScan } from '../../protocol/mod.ts';
 import {
@@ -29,7 +29,6 @@ import { readTable } from './table-file.ts';
 
 export interface LightFilesParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk' | 'log'>;
-  /** The options of the store. */
   readonly options: {
     readonly folder: string;
     readonly checkpointIntervalMs: number;
@@ -40,7 +39,7 @@ export interface LightFilesParts {
   readonly deps: SegmentsDeps;
   /** The files of the log. */
   readonly segments: Segments;
-  /** The store's checkpoint. It has no point if RocketMQ wrote it last. */
+  /** The store's checkpoint. `point` is undefined if RocketMQ wrote the checkpoint last. */
   readonly checkpoint: { readonly point: { readonly logOffset: number } | undefined };
   readonly background: BackgroundDisk;
   readonly cold: ColdFiles;
@@ -96,7 +95,7 @@ export class LightFiles {
     this.#load();
   }
 
-  /** A start needs the log from this offset on; infinite if it needs none. */
+  /** Log offset from which the next start needs the log; infinite if it does not need the log. */
   get neededFrom(): number {
     return this.#checkpoint.neededFrom;
   }
@@ -131,7 +130,7 @@ export class LightFiles {
     feed.advance(start);
   }
 
-  /** A scan of the log has skipped this part. */
+  /** Notes that a scan of the log has skipped the damaged range from `from` to `end`. */
   noteDamage(from: number, end: number): void {
     if (end > this.state.end) this.gaps.starts.add(from);
   }
@@ -169,7 +168,7 @@ export class LightFiles {
     });
   }
 
-  /** After recovery. `removeFolder` removes a topic's folder among the consume queues. */
+  /** Call it after recovery. `removeFolder` removes a topic's folder of consume queues. */
   start(log: OpenLog, removeFolder: (name: string) => void): void {
     this.#log = log;
     this.#unlessFull(() => {
@@ -184,9 +183,9 @@ export class LightFiles {
   }
 
   /**
-   * Creates the folder if there is a first light queue, or a record of their journal. Call it before
-   * the store's checkpoint moves, because a start without the folder scans only the log after that.
-   * Throws `DiskError`.
+   * Creates the folder once there is a light queue or a record of the light journal. Call it before the
+   * store's checkpoint advances: if the folder is missing, startup scans only the log after the
+   * checkpoint. Throws `DiskError`.
    */
   prepare(): void {
     const { checkpoint, runtime } = this.#parts;
@@ -226,7 +225,7 @@ export class LightFiles {
     this.#checkpoint.stop();
   }
 
-  /** For a stop, when the log is durable. Throws `DiskError`. */
+  /** Call it when the store stops, after the log is durable. Throws `DiskError`. */
   save(): void {
     if (this.isUsed) this.#checkpoint.finish();
   }
@@ -243,7 +242,7 @@ export class LightFiles {
   #load(): void {
     const { checkpoint, options, runtime, segments } = this.#parts;
     const isOurs = checkpoint.point !== undefined;
-    // A broker that does not know light queues, and has copied them, has only the journal's queue.
+    // If a version without light queues has replicated them, the store has only the journal's queue.
     const hasJournal = runtime.disk.exists(`${options.folder}/consumequeue/${LIGHT_JOURNAL_TOPIC}`);
     this.isUsed = hasJournal || runtime.disk.exists(this.#folder) || this.#rocketmq.hasGuard;
     this.state.entries.segments.load('derived');
@@ -289,7 +288,7 @@ export class LightFiles {
     return isInLog || this.#isDamagedAt(last.logOffset);
   }
 
-  /** After damage the table must stay: it knows the message, which another broker may still have. */
+  /** Whether the log is damaged here. If so, the table is kept: another broker may have the message. */
   #isDamagedAt(logOffset: number): boolean {
     const { checkpoint, segments } = this.#parts;
     const validEnd = checkpoint.point?.logOffset ?? 0;
@@ -318,7 +317,7 @@ export class LightFiles {
     this.#saveNow();
   }
 
-  /** A store on a full disk must run, so that it can be read and cleaned. */
+  /** Runs `write` and ignores a full disk, because the store must run to be read and cleaned. */
   #unlessFull(write: () => void): void {
     try {
       write();

@@ -1,11 +1,12 @@
 /**
- * The damaged parts of the log that were skipped when the light queues were read from it. Other brokers
- * may have their messages. A file keeps the list, because the saved table does not show what it lacks.
+ * The damaged parts of the log that were skipped when the light queues were built. Other brokers may
+ * have these messages. The list is kept in a file, because the saved table does not show what is
+ * missing.
  */
 import { type Disk, readText } from '../../runtime/mod.ts';
 
 export class LightGaps {
-  /** Where each part begins. */
+  /** The log offset at which each damaged part begins. */
   readonly starts: Set<number>;
   readonly #disk: Disk;
   readonly #folder: string;

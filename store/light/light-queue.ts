@@ -9,7 +9,7 @@ export interface LightQueueParts {
   readonly state: LightState;
   readonly pending: PendingChanges;
   readonly logStart: () => number;
-  /** With a tier: the queue's messages from before this time have expired there. */
+  /** Set if there is tiered storage. Returns the time before which a queue's messages have expired. */
   tierCutoffMs: ((name: string) => number) | undefined;
 }
 
@@ -45,7 +45,7 @@ export class LightQueue {
     return oldest?.queueOffset ?? this.maxOffset;
   }
 
-  /** No message before this offset is left. With a tier, the first message may come later. */
+  /** No message exists before this offset. With tiered storage, the first message may come later. */
   get servedFrom(): number {
     return this.#isInTier ? 0 : this.minOffset;
   }
@@ -64,7 +64,7 @@ export class LightQueue {
     return 1000 * (this.#page.seconds[this.#slot] as number);
   }
 
-  /** Whether only the tier can have the message. Cheap for the newest messages. */
+  /** Whether only tiered storage can have the message. The check is cheap for the newest messages. */
   isOnlyInTier(offset: number): boolean {
     if (this.#parts.tierCutoffMs === undefined || offset < 0 || offset >= this.maxOffset) {
       return false;
@@ -73,7 +73,7 @@ export class LightQueue {
     return offset < this.minOffset && this.#isInTier;
   }
 
-  /** The group's offset in the log, confirmed or not. */
+  /** The group's latest committed offset, whether the commit is confirmed or not. */
   offsetOf(group: string): number | undefined {
     const { pending } = this.#parts;
     const confirmed = this.#page.offsets.find(this.#slot, group);
@@ -85,12 +85,12 @@ export class LightQueue {
     return this.#page.offsets.list(this.#slot);
   }
 
-  /** Up to `count` messages from `offset` on, or from the first that is still in the log. */
+  /** Up to `count` messages from `offset` on. Messages that have left the log are skipped. */
   read(offset: number, count: number): LightEntry[] {
     return offset >= this.maxOffset ? [] : this.#parts.state.read(this.#number, offset, count);
   }
 
-  /** The same rules as for other queues (`time-search.ts`). */
+  /** Finds an offset by store time, with the same rules as for other queues (`time-search.ts`). */
   offsetByTime(
     timeMs: number,
     boundary: 'LOWER' | 'UPPER',

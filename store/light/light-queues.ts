@@ -26,9 +26,9 @@ export interface LightRead {
   readonly count: number;
 }
 
-/** What the owner of the store adds when a stop writes the files of RocketMQ. */
+/** What the store's owner supplies for writing RocketMQ's files when the store stops. */
 export interface LightExport {
-  /** With more queues than this, nothing is written. */
+  /** If there are more light queues than this, nothing is written. */
   readonly queuesMax: number;
   /** Writes the offsets of all groups. Throws `DiskError`. */
   writeOffsets(): void;
@@ -54,7 +54,7 @@ export class LightQueues {
     this.feed = this.#newFeed(pending);
   }
 
-  /** Whether queues may lack messages that are being copied from another broker. Do not read them. */
+  /** Whether missing messages are being copied from another broker. If so, do not read the queues. */
   get awaitsRepair(): boolean {
     return this.#repair !== undefined;
   }
@@ -63,17 +63,17 @@ export class LightQueues {
     return this.files.state.table.names.size;
   }
 
-  /** Whether `loads` can have anything to do. */
+  /** Whether any messages may be outside the system's cache. If not, `loads` has nothing to do. */
   get hasColdMessages(): boolean {
     return this.#coldEnd > this.#parts.segments.start;
   }
 
-  /** From now on, a queue has messages until its last message is older than `cutoffMs` of its name. */
+  /** Enables tiered storage: a queue is empty only when its last message is older than `cutoffMs`. */
   useTier(cutoffMs: (name: string) => number): void {
     this.#queueParts.tierCutoffMs = cutoffMs;
   }
 
-  /** After recovery. */
+  /** Call it after recovery. */
   start(...args: Parameters<LightFiles['start']>): void {
     this.#openedEnd = args[0].writtenEnd;
     this.files.start(...args);
@@ -97,7 +97,7 @@ export class LightQueues {
     this.files.stop();
   }
 
-  /** Undefined if the queue has no confirmed message, or the log has its removal. */
+  /** Undefined if the queue has no confirmed message, or its removal is already in the log. */
   find(name: string): LightQueue | undefined {
     const { pending, state } = this.#queueParts;
     const number = state.table.names.find(name);
@@ -111,8 +111,9 @@ export class LightQueues {
   }
 
   /**
-   * Adds the log offset of the first unread message to a commit, while the log has a renumbered message.
-   * Brokers may give such a message different queue offsets, but its log offset is the same on all.
+   * Adds the log offset of the first unread message to a commit, if the log has a renumbered message.
+   * Brokers may give a renumbered message different queue offsets, but its log offset is the same on
+   * all.
    */
   withPosition(commit: JournalChange): JournalChange {
     const { state } = this.files;
@@ -123,7 +124,7 @@ export class LightQueues {
     return [kind, name, group, offset, queue.read(offset, 1)[0]?.logOffset ?? state.end];
   }
 
-  /** The queues whose names begin with `prefix`. Each step looks at a thousand names, and may find none. */
+  /** The queues whose names begin with `prefix`. Each step checks 1,000 names, and may yield none. */
   *list(prefix: string): Generator<LightQueue[]> {
     const { state } = this.files;
     const bytes = Buffer.from(prefix);
@@ -147,7 +148,7 @@ export class LightQueues {
     return waiting > 0;
   }
 
-  /** For a stop, when the log is durable. Nothing is lost if the disk refuses. */
+  /** Call it when the store stops, after the log is durable. A disk error here loses no data. */
   async close(): Promise<void> {
     const { files } = this;
     const { log } = this.#parts.runtime;
@@ -173,7 +174,7 @@ export class LightQueues {
     }
   }
 
-  /** The log before this offset is older than the process, or too old for the system's cache. */
+  /** The log before this offset is likely not cached: it predates this process, or is too far back. */
   get #coldEnd(): number {
     const { memoryBytes } = this.#parts.options.readLimits;
     return Math.max(this.#openedEnd, this.files.state.end - memoryBytes);

@@ -1,8 +1,8 @@
 /**
  * The confirmed state of all light queues: the table and the entries.
  *
- * Invariant: it has exactly the changes of the records that end at or before `end`. Only a cut of the
- * confirmed log breaks that: commits and removals in the part that is cut stay in effect.
+ * Invariant: the state has exactly the changes of the records that end at or before `end`. Only a cut
+ * of the confirmed log breaks that: commits and removals in the part that is cut stay in effect.
  */
 import type { ColdFiles } from '../files/cold-files.ts';
 import type { LightChange } from './light-changes.ts';
@@ -10,7 +10,7 @@ import { LINK_STEPS, type LightEntries, type LightEntry } from './light-entries.
 import type { LightTable } from './light-table.ts';
 import { NO_NUMBER, SLOT_MASK } from './name-index.ts';
 
-/** So many of the newest entries are assumed to be in the system's cache. */
+/** This many of the newest entries are assumed to be in the system's cache. */
 const CACHED_ENTRIES = 1 << 20;
 
 export interface LightStateParts {
@@ -34,12 +34,12 @@ export class LightState {
   unsavedFrom = Number.POSITIVE_INFINITY;
   /** Entries before this one were written by an earlier process. */
   openedEnd = 0;
-  /** At or before the first record of the light journal; infinite if the log has none. */
+  /** No record of the light journal is before this log offset. Infinite if the log has none. */
   journalStart = Number.POSITIVE_INFINITY;
-  /** The end of the last record whose message was renumbered; or 0. */
+  /** Log offset after the last record whose message was renumbered; 0 if there is none. */
   renumberedEnd = 0;
   readonly #parts: LightStateParts;
-  /** Valid while the log begins at `logStart`. */
+  /** The cached result of `firstLive`. It is valid while the log begins at `logStart`. */
   #live = { logStart: 0, firstEntry: 1 };
 
   constructor(parts: LightStateParts, table: LightTable) {
@@ -82,7 +82,7 @@ export class LightState {
     }
   }
 
-  /** The queue's next offset is at least `offset`. `logOffset` is 0 if no record says so. */
+  /** Raises the queue's next offset to `offset`. `logOffset` is the record that says so, or 0. */
   setEnd(name: string, offset: number, logOffset: number, lastStoreMs = 0): void {
     const queue = this.#require(name);
     const { heads, nextOffsets, seconds } = this.table.change(queue);
@@ -92,7 +92,7 @@ export class LightState {
     if ((heads[slot] as number) < this.firstLive) heads[slot] = -logOffset;
   }
 
-  /** Takes back the messages from `logOffset` on. Throws `DiskError`, and can then be repeated. */
+  /** Removes the messages from `logOffset` on. Throws `DiskError`, and can then be repeated. */
   cutTo(logOffset: number): void {
     const { entries, table } = this;
     for (let number = entries.end - 1; number >= entries.start; number--) {
@@ -174,7 +174,7 @@ export class LightState {
     return entries.find(number) ?? onDamage(number);
   }
 
-  /** The offset of the queue's first message from `position` in the log on; or infinite. */
+  /** Queue offset of the first message at or after log offset `position`; infinite if there is none. */
   #offsetAt(queue: number, position: number): number {
     const { firstLive } = this;
     const isLater = ({ logOffset }: LightEntry): boolean => logOffset >= position;
@@ -198,9 +198,10 @@ export class LightState {
   }
 
   /**
-   * The offset in a record goes back if RocketMQ has deleted the queue, which its log does not show. It
-   * also goes back if the writer has lost a message or did not know light queues; then the queue must
-   * stay. The journal tells the cases apart: only Gantry writes it, and Gantry logs each removal.
+   * Adds a message. Its offset may be lower than expected for two reasons. Either RocketMQ deleted the
+   * queue, which its log does not show. Or the writer lost a message or did not know light queues; then
+   * the queue must stay. The journal tells the cases apart: only Gantry writes it, and logs each
+   * removal.
    */
   #addMessage({ isStated, name, offset, record }: LightChange): void {
     const { logOffset, size, storeTimestamp, tagsHash } = record;

@@ -1,9 +1,9 @@
 /**
- * What a store holds in memory for each light queue: its name, its next offset, where its entries
- * are, and the offsets of its consumers. About 90 bytes a queue, in pages of typed arrays.
+ * What a store holds in memory for each light queue: its name, its next offset, where its entries are,
+ * and the offsets of its consumers. About 90 bytes a queue, in pages of typed arrays.
  *
- * A copy of the table is made page by page while it changes: a page that the copy still lacks is
- * handed over just before its first change.
+ * The table is copied page by page while it is in use. A page that is not copied yet is copied just
+ * before it changes.
  */
 import { take } from '../../runtime/mod.ts';
 import { ANCHORS } from './light-entries.ts';
@@ -13,17 +13,17 @@ import { OffsetRows } from './offset-rows.ts';
 export class QueuePage {
   nextOffsets: Float64Array = new Float64Array(PAGE_SLOTS);
   /**
-   * The number of the newest entry. For a queue without messages in the log: the negative log offset
-   * of the last record that gave its next offset, or 0.
+   * The number of each queue's newest entry. For a queue without messages in the log, this is the
+   * negated log offset of the last record that set its next offset, or 0.
    */
   heads: Float64Array = new Float64Array(PAGE_SLOTS);
-  /** The store time of the newest message. */
+  /** The store time of each queue's newest message, in seconds. */
   seconds: Uint32Array = new Uint32Array(PAGE_SLOTS);
   /** See `light-entries.ts`. Empty until a queue of the page is long enough to have an anchor. */
   anchors: Float64Array = new Float64Array(0);
   readonly offsets: OffsetRows = new OffsetRows();
 
-  /** The newest entry, then the anchors. */
+  /** The links for a new entry: the queue's newest entry, then its anchors. */
   linksOf(slot: number): number[] {
     const links = [Math.max(0, this.heads[slot] as number)];
     for (let level = 0; level < ANCHORS; level++) {
@@ -107,7 +107,7 @@ export class LightTable {
     }
   }
 
-  /** `onPage` gets each page once in its present state: from `copySome`, or just before it changes. */
+  /** Begins a copy. `onPage` gets each page once, from `copySome` or just before the page changes. */
   beginCopy(onPage: OnPage): void {
     this.#copy = { missing: new Set(this.#pages.keys()), onPage };
   }

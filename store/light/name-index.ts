@@ -1,6 +1,6 @@
 /**
- * Gives each of very many names a small number. The names are bytes in pages, and the hash table is
- * one typed array, so a million of them are a thousand objects for the garbage collector.
+ * Gives each of very many names a small number. The names are bytes in pages, and the hash table is one
+ * typed array, so a million names are only a thousand objects for the garbage collector.
  *
  * The number of a removed name is used again. A name has 1 to 255 bytes.
  */
@@ -19,7 +19,7 @@ const wanted = Buffer.alloc(NAME_BYTES_MAX + 4);
 export class NamePage {
   starts: Int32Array = new Int32Array(PAGE_SLOTS);
   hashes: Int32Array = new Int32Array(PAGE_SLOTS);
-  /** 0 for a free slot. */
+  /** The length of each name; 0 for a free slot. */
   lengths: Uint8Array = new Uint8Array(PAGE_SLOTS);
   bytes: Buffer = Buffer.alloc(0);
   usedBytes = 0;
@@ -29,7 +29,7 @@ export class NamePage {
     if ((this.lengths[slot] as number) < length) return false;
     const { bytes } = this;
     const start = this.starts[slot] as number;
-    // Most names differ at their end.
+    // Compare backwards, because most names differ at their end.
     for (let at = length - 1; at >= 0; at--) if (bytes[start + at] !== other[at]) return false;
     return true;
   }
@@ -63,12 +63,12 @@ export class NamePage {
 }
 
 export class NameIndex {
-  /** Without knowing the seed, nobody can choose names with equal hashes. */
+  /** The seed of the hash. Nobody can choose colliding names without knowing it. */
   readonly seed: number;
   readonly pages: NamePage[];
   size = 0;
   readonly #free: number[] = [];
-  /** Open addressing: a name's number plus one, or 0. At most half of the places are used. */
+  /** The hash table (open addressing), at most half full. It holds each name's number plus one. */
   #places = new Int32Array(0);
   /** The length of the name in `wanted`. */
   #length = 0;
@@ -118,7 +118,7 @@ export class NameIndex {
     const mask = places.length - 1;
     let hole = this.#hashOf(number) & mask;
     while (places[hole] !== number + 1) hole = (hole + 1) & mask;
-    // Later names of the same run move up, so that no search ends at the hole too early.
+    // Move later names of the same probe sequence into the hole, so that searches do not stop at it.
     for (let at = (hole + 1) & mask; places[at] !== 0; at = (at + 1) & mask) {
       const home = this.#hashOf((places[at] as number) - 1) & mask;
       if (((at - home) & mask) < ((at - hole) & mask)) continue;

@@ -9,9 +9,9 @@ const NO_ROW = 0;
 const ROWS_MIN = 64;
 
 export class OffsetRows {
-  /** By slot. */
+  /** The first row of each queue, indexed by slot. */
   firstRows: Int32Array = new Int32Array(PAGE_SLOTS);
-  /** By row: the next row of the queue, the index in `groups`, the offset. */
+  /** Indexed by row: the queue's next row, the group's index in `groups`, and the offset. */
   nextRows: Int32Array = new Int32Array(0);
   groupIndexes: Int32Array = new Int32Array(0);
   offsets: Float64Array = new Float64Array(0);

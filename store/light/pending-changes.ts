@@ -1,14 +1,14 @@
 /**
- * The changes of light queues that are in the log but not confirmed yet, in its order. A master must
- * count them when it gives a message its offset, and when it looks up a consumer's position.
+ * The changes of light queues that are in the log but not confirmed yet, in log order. A master must
+ * consider them when it gives a message its offset, and when it looks up a consumer's position.
  *
- * Bounded like the pending ring, in which each record also has a place.
+ * Their number is bounded, because each of their records is also in the pending ring.
  */
 import type { LightChange } from './light-changes.ts';
 
 interface Pending {
   readonly change: LightChange;
-  /** A later change has a higher order. */
+  /** The sequence number of the change. */
   readonly order: number;
 }
 
@@ -16,12 +16,12 @@ const NEVER = -1;
 
 export class PendingChanges {
   #waiting: Pending[] = [];
-  /** The changes before this index are taken. */
+  /** The changes before this index have been removed by `take`. */
   #first = 0;
   #order = 0;
-  /** Changes from this order on are not in the maps yet. Many are taken before anybody asks. */
+  /** Changes from this `order` on are not in the maps yet. Many are removed before any query. */
   #indexedEnd = 0;
-  /** The order of the last change that is not a message. */
+  /** The `order` of the last change that is not a message. */
   #lastJournalOrder = NEVER;
   /** The newest change of each kind, by `keyOf`. */
   readonly #ends = new Map<string, Pending>();
@@ -110,7 +110,7 @@ export class PendingChanges {
     this.#indexedEnd = this.#order;
   }
 
-  /** Every query calls this method first, so it also brings the maps up to date. */
+  /** The `order` of the queue's last removal. Also updates the maps, as every query calls it first. */
   #lastRemoval(name: string): number {
     if (this.#indexedEnd < this.#order) this.#index();
     let last = this.#removals.size === 0 ? NEVER : (this.#removals.get(name)?.order ?? NEVER);
@@ -129,7 +129,7 @@ export class PendingChanges {
   }
 }
 
-/** No name of a queue has a slash. */
+/** The keys are unambiguous, because queue names contain no slash. */
 function keyOf({ group, kind, name }: LightChange): string {
   if (kind === 'commit') return `${name}/${group}`;
   return kind === 'removeGroup' ? group : name;

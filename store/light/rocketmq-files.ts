@@ -1,9 +1,11 @@
 /**
- * RocketMQ keeps each light queue in `consumequeue/NAME/0/`. We read these folders once, when we take
- * a store over, and remove them, because they would go out of date. A stop can write them again.
+ * RocketMQ keeps each light queue in `consumequeue/NAME/0/`. We read these folders once, when we take a
+ * store over, and remove them, because they would go out of date. The store can write them again when
+ * it stops.
  *
- * Without them RocketMQ would start, and silently lose the light queues. So meanwhile the store has a
- * guard: an empty folder of the wrong kind, which RocketMQ refuses. Its name says what to do.
+ * If RocketMQ started without these folders, it would silently lose the light queues. So the store has
+ * a guard instead: an empty folder of the wrong kind, which makes RocketMQ refuse to start. The guard's
+ * name tells the user what to do.
  */
 import { isLightName, writeLong } from '../../protocol/mod.ts';
 import { type Disk, makeDurableFolder, type Unsynced } from '../../runtime/mod.ts';
@@ -18,7 +20,6 @@ const FILLER = { logOffset: 0, size: FILLER_SIZE, tagsHash: 0 };
 
 export interface RocketmqLayout {
   readonly disk: Disk;
-  /** The store's folder. */
   readonly root: string;
   readonly fileBytes: number;
 }
@@ -45,7 +46,7 @@ export class RocketmqFiles {
     return this.#disk.exists(this.#guard);
   }
 
-  /** The light queues that have a folder. Without `enableLmq`, a topic can have such a name too. */
+  /** The light queues that have a folder. If `enableLmq` is off, a topic can have such a name too. */
   listQueues(): string[] {
     const names = foldersIn(this.#disk, `${this.#root}/consumequeue`).filter(isLightName);
     if (names.length === 0) return names;
@@ -131,8 +132,8 @@ export class RocketmqFiles {
 }
 
 /**
- * Before `minOffset` there are fillers. RocketMQ allows no filler after `minOffset`, so the entry of a
- * lost message points to the next message, or to the last message.
+ * The entries before `minOffset` are fillers. RocketMQ allows no filler after `minOffset`, so the entry
+ * of a lost message points to the next message, or else to the last message.
  */
 function encodeEntries(queue: LightQueue, minOffset: number, first: number, count: number): Buffer {
   const bytes = Buffer.alloc(count * ENTRY_BYTES);

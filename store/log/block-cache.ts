@@ -1,14 +1,14 @@
 /**
  * A cache of blocks of the log's files, for consumers that are behind.
  *
- * In the log, the messages of a queue lie between those of other queues, whose consumers soon need
- * the same block. So a block that is read often is loaded as a whole; the block after it is then
- * loaded at its first read. Blocks that are read rarely are not loaded.
+ * In the log, the messages of different queues are mixed, so other consumers soon need the same block.
+ * So a block that is read often is loaded as a whole; the block after it is then loaded at its first
+ * read. Blocks that are read rarely are not loaded.
  *
- * The least recently used block is replaced. The cache starts with `BLOCKS_MIN` blocks, because
- * copies are faster while the data fits into the processor's caches. It grows by one block, up to
- * `BLOCKS_MAX`, each time a replaced block is needed again by a consumer further behind. A block
- * holds only bytes that no write can change any more.
+ * The least recently used block is replaced. The cache starts with `BLOCKS_MIN` blocks, because copies
+ * are faster while the data fits into the processor's caches. It grows by one block, up to
+ * `BLOCKS_MAX`, each time a replaced block is needed again by a consumer further behind. A block holds
+ * only bytes that no write can change any more.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { Segments } from '../files/segments.ts';
@@ -21,7 +21,7 @@ const BLOCKS_MAX = 64;
 const REMEMBERED = 256;
 /** Reading a whole block takes as long as this many single reads. */
 const READS_TO_LOAD = 8;
-/** Number of blocks, not yet loaded, whose reads are counted; a power of two. */
+/** Number of unloaded blocks whose reads are counted. It must be a power of two. */
 const COUNTED = 64;
 
 export class LogBlock {
@@ -49,7 +49,7 @@ export class BlockCache {
   #recent: LogBlock | undefined;
   #reads = 0;
   #readsAtTrim = 0;
-  /** Blocks that are not loaded, by number modulo `COUNTED`; `#counts` has their reads. */
+  /** The numbers of unloaded blocks, indexed modulo `COUNTED`. `#counts` has their read counts. */
   readonly #counted = new Float64Array(COUNTED).fill(-1);
   readonly #counts = new Uint8Array(COUNTED);
   /** Recently replaced blocks, by number modulo `REMEMBERED`. */
@@ -63,8 +63,8 @@ export class BlockCache {
   }
 
   /**
-   * The block with the byte at `offset`, loaded now if that saves time; otherwise undefined. The block
-   * ends at or before `end`.
+   * The block that contains `offset` and ends at or before `end`. Loads the block if that saves time.
+   * Returns undefined if the block is not loaded.
    */
   at(offset: number, end: number): LogBlock | undefined {
     const number = Math.floor(offset / BLOCK_BYTES);
@@ -135,7 +135,7 @@ export class BlockCache {
     try {
       if (this.#segments.read(block.buffer, number * BLOCK_BYTES) < BLOCK_BYTES) return undefined;
     } catch (error) {
-      // The caller reads only what it needs, which may be readable.
+      // Give up on the block. The caller then reads only the bytes it needs, which may be readable.
       requireDiskError(error);
       this.#counted[number % COUNTED] = -1;
       return undefined;

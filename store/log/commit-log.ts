@@ -2,11 +2,11 @@
  * The commit log: every message of every topic, in the order of arrival, in files of equal size.
  *
  * Records are encoded into the tail and written by `write`, once a turn. A record never spans two
- * files: one that does not fit leaves a blank record and goes to the next file.
+ * files. If a record does not fit, a blank record fills the file, and the record goes to the next file.
  *
  * Invariant: `appendedEnd ≥ writtenEnd ≥ flushedEnd`. Written bytes survive a crash of the process,
- * flushed bytes a crash of the machine. Bytes after the end must never look like a record: where
- * old data may follow, each write ends with zeros.
+ * flushed bytes a crash of the machine. Bytes after the end must never look like a record: where old
+ * data may follow, each write ends with zeros.
  */
 
 import { assert, type BackgroundDisk, type FileRange } from '../../runtime/mod.ts';
@@ -27,7 +27,7 @@ import { ReadBuffers, type ZeroCopyBytes } from './zero-copy.ts';
 /** Create the next file once fewer than this many bytes remain in the current one. */
 const NEXT_FILE_AHEAD_BYTES = 64 * 1024 * 1024;
 
-/** Holds the log from offset `start` to `end`. */
+/** A buffer that holds the log from offset `start` to `end`. */
 export type LogMemory = Readonly<Pick<Chunk, 'buffer' | 'view' | 'start' | 'end'>>;
 
 export interface LogFiles {
@@ -50,7 +50,7 @@ export class CommitLog {
   #appendedEnd: number;
   #writtenEnd: number;
   #flushedEnd: number;
-  /** `flushedEnd` after the running sync has ended. */
+  /** The value that `flushedEnd` gets when the running sync ends. */
   #syncingEnd = 0;
   /** Start offsets of the files that the running sync covers. */
   #syncing: number[] = [];
@@ -83,7 +83,7 @@ export class CommitLog {
     this.#flushedEnd = end;
     // The log may have been cut before the last stop.
     this.#staleEnd = Math.max(end, segments.end);
-    // The last stop may have come while this file was being created.
+    // The process may have stopped while this file was being created.
     const last = segments.starts.at(-1);
     if (last !== undefined && last >= end) this.#nextFile.sync(last);
   }
@@ -109,7 +109,7 @@ export class CommitLog {
     return this.#tail.start;
   }
 
-  /** Also false inside a blank record, which can be almost as large as a file. */
+  /** Whether `offset` is in memory. False inside a blank record, which can nearly fill a file. */
   isInTail(offset: number): boolean {
     return this.#tail.find(offset) !== undefined;
   }
@@ -142,7 +142,7 @@ export class CommitLog {
     this.#appendedEnd += bytes;
   }
 
-  /** Ends the file with a blank record or a filler: the next record goes to the next file. */
+  /** Ends the file with a blank record or a filler, so that the next record goes to the next file. */
   roll(isFiller = false): void {
     const chunk = this.#tail.current;
     const { fileBytes } = this.segments;
@@ -205,10 +205,7 @@ export class CommitLog {
     this.#cut(offset);
   }
 
-  /**
-   * Cuts the log at `offset`, the start of a record, in memory and in the files. The cut is durable
-   * on return.
-   */
+  /** Durably cuts the log at `offset`, the start of a record, in memory and in the files. */
   truncate(offset: number): void {
     assert(this.stagedBytes === 0, 'nothing staged when the log is cut');
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
@@ -222,15 +219,16 @@ export class CommitLog {
     this.#syncingEnd = Math.min(this.#syncingEnd, offset);
     this.repairEnd(offset);
     if (!this.segments.has(offset)) return;
-    // In a power failure, an old sector could complete a new record. A crash while clearing leaves
-    // a short last file, which a start repairs. One byte stays: a start removes an empty file.
+    // Clear the rest, or after a power failure an old sector could complete a new record. A crash while
+    // clearing leaves a short last file, which startup repairs. One byte stays, as startup removes
+    // empty files.
     syncOrEnd(() => {
       this.segments.clearFrom(offset + 1);
       this.segments.fileAt(offset).syncNow();
     });
   }
 
-  /** Replaces damaged bytes with what they should be. Throws `DiskError`. */
+  /** Overwrites damaged bytes with the correct bytes. Throws `DiskError`. */
   rewrite(bytes: Buffer, offset: number): void {
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
     this.segments.write(bytes, offset);
@@ -280,10 +278,7 @@ export class CommitLog {
     return this.#unsynced.size > 0;
   }
 
-  /**
-   * Syncs everything written so far without blocking the event loop. Must not be called again
-   * before `done`.
-   */
+  /** Syncs everything written so far, in the background. Do not call it again before `done`. */
   sync(done: () => void): void {
     this.#syncingEnd = this.#writtenEnd;
     this.#syncing = this.#takeUnsynced();
@@ -360,10 +355,7 @@ export class CommitLog {
     return isFromFiles;
   }
 
-  /**
-   * The memory that has these written bytes in one piece, if there is any; valid until the next
-   * read or append.
-   */
+  /** The buffer that holds all these written bytes, if any. Valid until the next read or append. */
   findInMemory(offset: number, bytes: number): LogMemory | undefined {
     const memory = this.#tail.find(offset) ?? this.#findLoaded(offset);
     return memory !== undefined && offset + bytes <= memory.end ? memory : undefined;
@@ -385,10 +377,7 @@ export class CommitLog {
     this.prefetcher.trim();
   }
 
-  /**
-   * Adds [offset, offset + bytes) to `lent`: bytes in the tail without a copy, bytes in files with
-   * one read.
-   */
+  /** Adds a range of the log to `lent`. Bytes in the tail are not copied; the rest takes one read. */
   lend(offset: number, bytes: number, lent: ZeroCopyBytes): void {
     const end = Math.min(offset + bytes, this.#writtenEnd);
     let at = offset;
@@ -451,8 +440,8 @@ export class CommitLog {
       return;
     }
     const path = this.segments.pathOf(start);
-    // A file that cannot be opened counts as a failed sync, not as a failed write, which would
-    // refuse the senders.
+    // If the file cannot be opened, treat that as a failed sync. A failed write would refuse the
+    // senders.
     const file = syncOrEnd(() => this.#files.pin(path));
     file.sync(
       orEnd(() => {
@@ -471,7 +460,7 @@ export class CommitLog {
     this.#nextFileFrom = this.segments.end - aheadBytes;
   }
 
-  /** A file that `segments` does not know would be left behind by a removal. */
+  /** Stops creating the next file, and adds it to `segments`. Otherwise a removal would miss it. */
   #finishCreation(): void {
     if (this.#nextFile.stopCreation()) this.segments.add(this.segments.end);
   }

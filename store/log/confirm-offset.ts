@@ -16,7 +16,7 @@ export interface Watermarks {
 /** Returns the confirm offset. Called after each change of a watermark. */
 export type ConfirmPolicy = (marks: Watermarks) => number;
 
-/** The policies for a log without replicas: all that is stored is confirmed. */
+/** The policies for a log without replicas: everything that is stored counts as confirmed. */
 export const confirmAll: Readonly<Record<FlushMode, ConfirmPolicy>> = {
   ASYNC_FLUSH: ({ writtenEnd }) => writtenEnd,
   SYNC_FLUSH: ({ flushedEnd }) => flushedEnd,

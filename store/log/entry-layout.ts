@@ -4,11 +4,11 @@
  *     i32 1 | i32 bytes of the entry | i64 index | i64 term | i64 log offset of the entry
  *     12 bytes of zeros | i32 bytes of the record
  *
- * Such a file ends with a filler, `i32 -1 | i32 bytes to the end of the file`, where other files end
- * with a blank record. No record has the size 1 or -1, so the first bytes show which of the four
- * begins at an offset, and one log can have all of them.
+ * A DLedger file ends with a filler, `i32 -1 | i32 bytes to the end of the file`, where other files end
+ * with a blank record. No record has the size 1 or -1, so the first bytes show what begins at an
+ * offset: a record, an entry, a blank record or a filler. One log can contain all four.
  *
- * Queues, index and message ids name the record, not its header. Ends of the log, and cuts, are
+ * Queues, index and message ids point to the record, not to its header. The log always ends, or is cut,
  * before a header.
  */
 import { MAGIC_BLANK, RECORD, readViewLong, writeViewLong } from '../../protocol/mod.ts';
@@ -26,7 +26,7 @@ export interface EntryPosition {
   readonly term: number;
 }
 
-/** The size of the header at `at`; 0 if there is none. Needs 4 bytes. */
+/** The size of the header at `at`, or 0 if there is none. `view` must have 4 bytes at `at`. */
 export function headerBytesAt(view: DataView, at: number): number {
   return view.getInt32(at) === MAGIC_ENTRY ? ENTRY_HEADER_BYTES : 0;
 }
@@ -63,7 +63,7 @@ export function writeEntryHeader(view: DataView, at: number, position: EntryPosi
   view.setInt32(at + ENTRY.recordSize, recordBytes);
 }
 
-/** 12 bits for the record's seal, from the fields that `isEntryAt` cannot check. */
+/** A 12-bit checksum of the header fields that `isEntryAt` cannot check, for the record's seal. */
 export function sumEntryHeader(view: DataView, at: number): number {
   let sum = 0;
   for (let field = at + ENTRY.index; field < at + ENTRY.recordSize; field += 4) {

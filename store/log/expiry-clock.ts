@@ -1,17 +1,19 @@
 /**
- * The time by which things expire. Only time that a broker has seen pass counts as age. If the clock
- * jumps ahead, or is later at a start than at the last stop, the time between is a gap and does not
- * count: nobody can tell a long stop from a wrong clock, or which side of a jump was right.
+ * The clock by which things expire. Only time that a broker has seen pass counts as age. If the system
+ * clock jumps ahead, or is later at startup than at the last stop, the time in between is a "gap" and
+ * does not count. The reason: nobody can tell a long stop from a wrong clock, or which side of a jump
+ * was right.
  *
- * A replica does not go by its own clock. It counts on from the time of its master, so a difference
- * between the two clocks becomes a gap when it is elected.
+ * A replica does not use its own system clock, but counts on from its master's time. So a difference
+ * between the two clocks becomes a gap when the replica is elected.
  *
- * RocketMQ and older versions tell their time only by their records: as a master, or in this store
- * during a rollback. So the time by which a record is later than all known times counts too, as far as
- * the clock agrees. A gap must therefore be saved before a record gets a time after it.
+ * RocketMQ and older versions reveal their time only through their records, which they write as a
+ * master, or into this store during a rollback. So if a record is later than all known times, the
+ * difference counts as age too, but not beyond the system clock. Therefore a gap must be saved before
+ * any record gets a time after the gap.
  *
- * `gantry-time` has a CRC, the latest known time, the last time and the bounds of the gaps. Without it,
- * the last time is that of the newest record.
+ * The file `gantry-time` has a CRC, the latest known time, the current time and the bounds of the gaps.
+ * If the file is missing, the clock continues from the time of the newest record.
  */
 import { crc32 } from '../../protocol/mod.ts';
 import { type Runtime, readText } from '../../runtime/mod.ts';
@@ -20,7 +22,7 @@ import { writeText } from '../files/store-files.ts';
 
 /** A smaller step of the clock is not treated as a jump. */
 export const JUMP_MS = 60_000;
-/** With more gaps, the shortest gap in the older half counts as age. */
+/** Maximum number of gaps. Beyond it, the shortest gap in the older half is dropped. */
 const GAPS_MAX = 32;
 /** The file never grows, so that it can be written on a full disk. */
 const FILE_BYTES = 2048;
@@ -31,7 +33,7 @@ interface Gap {
 }
 
 interface ExpiryTime {
-  /** 0 if unknown. */
+  /** The current time; 0 if unknown. */
   readonly nowMs: number;
   /** In ascending order, and none after `nowMs`. */
   readonly gaps: readonly Gap[];
@@ -51,7 +53,7 @@ export class ExpiryClock {
   #gaps: readonly Gap[];
   /** The highest time that a clock or a record has shown. */
   #latestMs: number;
-  /** The monotonic time of `#nowMs`. */
+  /** The monotonic time at which `#nowMs` was last updated. */
   #readMs: number;
   /** Where `#nowMs` came from. */
   #source: 'store' | 'master' | 'clock' = 'store';
@@ -80,14 +82,14 @@ export class ExpiryClock {
     return Math.floor(cutoffMs);
   }
 
-  /** The time for new records. Even a short jump is noticed if a record is stored during it. */
+  /** The time for new records. It checks for jumps, so that no record is stored in an unnoticed one. */
   wallMs(): number {
     const wallMs = this.#runtime.clock.wallMs();
     if (Math.abs(wallMs - this.#nowMs) > JUMP_MS) this.#advance();
     return wallMs;
   }
 
-  /** No record so far has a later store time, and no new record will have an earlier one. */
+  /** A time that is at or after the store times of all records so far, and before none to come. */
   nextStoreMs(): number {
     return Math.max(this.wallMs(), this.#newestRecordMs());
   }
@@ -97,7 +99,7 @@ export class ExpiryClock {
     return { nowMs: Math.floor(this.#nowMs), gaps: this.#gaps };
   }
 
-  /** Continues from the time that a master has read. */
+  /** Continues from the master's time and gaps. */
   adopt({ gaps, nowMs }: ExpiryTime): void {
     const isJump = gaps.at(-1)?.toMs !== this.#gaps.at(-1)?.toMs;
     this.#countOn(nowMs);
@@ -144,7 +146,7 @@ export class ExpiryClock {
     this.#latestMs = Math.max(knownMs, recordMs);
   }
 
-  /** Returns whether the step is a jump. */
+  /** Sets the time to `nowMs`. Returns whether that is a jump from `expectedMs`. */
   #step(expectedMs: number, nowMs: number): boolean {
     this.#nowMs = nowMs;
     if (expectedMs === 0 || Math.abs(nowMs - expectedMs) <= JUMP_MS) return false;

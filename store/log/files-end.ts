@@ -1,9 +1,9 @@
 /**
- * `gantry-log-end`: where the last written file of the log ends, in 20 digits. After a crash it shows
- * that files were removed which are newer than the checkpoint.
+ * `gantry-log-end`: where the last written file of the log ends, in 20 digits. After a crash, it shows
+ * whether files newer than the checkpoint were removed.
  *
- * Invariant: it is never beyond the files that the store has left, unless records are lost. So it grows
- * after a write, and shrinks before a cut.
+ * Invariant: the offset is never beyond the existing files, unless records are lost. So it is raised
+ * after a write, and lowered before a cut.
  */
 import type { Disk, FileRange } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
@@ -15,10 +15,10 @@ export class FilesEnd {
   readonly #path: string;
   readonly #segments: Segments;
   #end: number;
-  /** Whether files were missing at the start. */
+  /** Whether the last files of the log were missing at startup. */
   lacksFiles: boolean;
 
-  /** `wasOurs`: RocketMQ has not used the store since, so it cannot have cut the log. */
+  /** `wasOurs` says that Gantry wrote the store last, so RocketMQ cannot have cut the log. */
   constructor(disk: Disk, folder: string, segments: Segments, wasOurs: boolean) {
     this.#disk = disk;
     this.#path = `${folder}/gantry-log-end`;
@@ -34,13 +34,13 @@ export class FilesEnd {
     return { path: this.#path, position: 0, bytes: 1 };
   }
 
-  /** The start cuts off records that were stored. Later starts know that too, until the log changes. */
+  /** Notes that recovery cuts off stored records. Later starts see that too, until the log changes. */
   noteLoss(): void {
     this.lacksFiles = true;
     this.#save(this.#segments.end + this.#segments.fileBytes, true);
   }
 
-  /** The log is written up to `offset`, or will be cut there. */
+  /** Notes that the log is written up to `offset`, or is about to be cut at `offset`. */
   note(offset: number): void {
     const { end: filesEnd, fileBytes } = this.#segments;
     const end = Math.min(Math.ceil(offset / fileBytes) * fileBytes, filesEnd);
@@ -52,7 +52,7 @@ export class FilesEnd {
     try {
       writeText(this.#disk, this.#path, String(end).padStart(20, '0'), isSynced);
     } catch (error) {
-      // The log itself is written, so its senders must not be refused.
+      // Ignore the error. The log itself is written, so the senders must not be refused.
       requireDiskError(error);
     }
   }

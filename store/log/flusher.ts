@@ -1,10 +1,10 @@
 /**
- * Makes the log durable. If senders do not wait for it, it syncs every few milliseconds while there
- * is new data. If they do, it syncs without a pause, and each sync covers all that was written
- * during the previous one.
+ * Makes the log durable. If senders do not wait for syncs, the flusher syncs every few milliseconds
+ * while there is new data. If senders wait, it syncs without pauses, and each sync covers everything
+ * written during the previous sync.
  *
  * Many small syncs keep the disk's queue short: the slowest writes are ten times faster with a sync
- * every 10 ms than with one every 500 ms. Two syncs never run at once.
+ * every 10 ms than with a sync every 500 ms. Two syncs never run at once.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { CommitLog } from './commit-log.ts';
@@ -40,7 +40,7 @@ export class Flusher {
     else this.#timer = this.#clock.after(this.#options.flushIntervalMs, this.#sync);
   }
 
-  /** Syncs without a pause from now on, for a broker that stops. */
+  /** Stops pausing between syncs. Called when the broker is stopping. */
   hurry(): void {
     this.#mayPause = false;
     this.#timer?.cancel();

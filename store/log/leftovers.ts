@@ -1,22 +1,23 @@
 /**
- * Bytes after the end of the log, from a crash, a failed write or another program. They must go before
- * the log grows over them: in a power failure, an old sector could complete a new record.
+ * Leftovers are bytes after the end of the log, from a crash, a failed write or another program. They
+ * must be cleared before the log grows over them: in a power failure, an old sector could complete a
+ * new record.
  *
- * Only bytes that were seen, or that nobody can read, are overwritten. That needs no free space.
+ * Only data that a search has found, and unreadable bytes, are overwritten. That needs no free space.
  */
 import { DiskError } from '../../runtime/mod.ts';
 import { PAGE_BYTES, type Segments } from '../files/segments.ts';
 
-/** Size of a blank record's header. This many zeros end every scan. */
+/** Size of the end mark, and of a blank record's header. This many zeros end every scan. */
 export const MARK_BYTES = 8;
-/** The search ends after this many zeros, the size of the largest write. */
+/** The search for leftovers ends after this many zeros, which is the size of the largest write. */
 const GAP_BYTES = 8 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
-/** Replaces unreadable bytes. No record ends with this byte, and zeros would look unwritten. */
+/** The byte written over unreadable bytes. No record ends with it, and zeros would look unwritten. */
 export const LOST_BYTE = 0xff;
 const ZEROS = Buffer.alloc(BLOCK_BYTES);
 
-/** The end of the leftovers after `logEnd`, at most one file size later; `logEnd` if there are none. */
+/** The end of the leftovers, at most one file size after `logEnd`; `logEnd` if there are none. */
 export function findLeftoversEnd(segments: Segments, logEnd: number): number {
   const limit = Math.min(segments.end, logEnd + segments.fileBytes);
   let end = logEnd;
@@ -27,7 +28,7 @@ export function findLeftoversEnd(segments: Segments, logEnd: number): number {
   return end;
 }
 
-/** Returns the starts of the files that it has changed, which need a sync. Throws `DiskError`. */
+/** Zeroes leftovers. Returns the starts of changed files, which need a sync. Throws `DiskError`. */
 export function clearLeftovers(segments: Segments, from: number, end: number): Set<number> {
   const changed = new Set<number>();
   for (let at = from; at < end; ) {
@@ -43,8 +44,8 @@ export function clearLeftovers(segments: Segments, from: number, end: number): S
 }
 
 /**
- * For a log that is cut at damage: overwrites the unreadable pages among its leftovers. The system
- * cannot change a part of such a page, so the log could not grow there. Throws `DiskError`.
+ * Overwrites the unreadable pages among the leftovers, when the log is cut at damage. The system cannot
+ * write to a part of an unreadable page, so the log could not grow into it. Throws `DiskError`.
  */
 export function clearUnreadable(segments: Segments, logEnd: number, leftoversEnd: number): void {
   const file = segments.startFor(logEnd);
@@ -64,10 +65,7 @@ export function wasUnreadable(segments: Segments, end: number): boolean {
   return segments.salvage(end - 1, 1)[0] === LOST_BYTE;
 }
 
-/**
- * Writes the mark even if the file already reads as zeros there: after a failed sync the disk may
- * differ.
- */
+/** Writes the end mark even if the file reads as zeros, as the disk may differ after a failed sync. */
 export function markEnd(segments: Segments, end: number): void {
   const mark = Buffer.alloc(MARK_BYTES);
   if (!segments.tryRead(mark, end)) clearUnreadable(segments, end, end);
@@ -83,7 +81,7 @@ export function markEnd(segments: Segments, end: number): void {
   }
 }
 
-/** For at most `BLOCK_BYTES`. */
+/** `bytes` must not be longer than `BLOCK_BYTES`. */
 export function isZeros(bytes: Buffer): boolean {
   return ZEROS.compare(bytes, 0, bytes.length, 0, bytes.length) === 0;
 }

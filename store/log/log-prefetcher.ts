@@ -1,13 +1,13 @@
 /**
  * Loads the log in large parts on another thread, ahead of consumers that read it from old to new.
- * The copy from the page cache is a third of the work of such a pull, and a read from disk far more.
+ * Copying from the page cache is a third of the work of their pulls, and reading from disk is far more.
  *
- * The prefetcher follows the leading reader. When nobody uses its parts, it moves to another
- * reader. Like a block, a part holds only bytes that no write can change any more.
+ * The prefetcher follows the leading reader. When nobody uses its parts, it moves to another reader.
+ * Like a block, a part holds only bytes that no write can change any more.
  *
- * A backlog that is larger than the memory is read with direct I/O. That is several times as fast,
- * and keeps the newest messages in the page cache. But while other consumers read elsewhere in the
- * backlog, the page cache is used; otherwise the disk would deliver everything twice.
+ * A backlog that is larger than the memory is read with direct I/O. That is several times as fast, and
+ * keeps the newest messages in the page cache. But while other consumers read elsewhere in the backlog,
+ * the page cache is used; otherwise the disk would deliver everything twice.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { type Disk, DiskError, type ReadDone } from '../../runtime/mod.ts';
@@ -15,14 +15,14 @@ import type { Segments } from '../files/segments.ts';
 
 export const PREFETCH_PART_BYTES = 2 * 1024 * 1024;
 const PARTS_AHEAD = 3;
-/** The parts that are kept before the leader's part, for readers that are a little behind. */
+/** Number of parts kept before the leading reader's part, for readers that are a little behind. */
 export const PARTS_BEHIND = 2;
 const PARTS = PARTS_BEHIND + 1 + PARTS_AHEAD;
-/** The page cache is assumed to keep this much of what was loaded last. */
+/** The page cache is assumed to keep this many of the most recently loaded bytes. */
 const CACHED_BYTES = 64 * 1024 * 1024;
-/** The prefetcher moves after this many calls of `offer` with no read in between. */
+/** The prefetcher moves to another reader after this many calls of `offer` with no read in between. */
 const OFFERS_TO_MOVE = 8;
-/** The machine's memory divided by the default of `memoryBytes`. */
+/** By default, the machine's memory is this many times `memoryBytes`. */
 const ALL_MEMORY_FACTOR = 2.5;
 /** After a cold read elsewhere in the log, this many parts are loaded through the page cache. */
 const SHARED_PARTS = 128;
@@ -57,7 +57,7 @@ class Part {
 
 export class LogPrefetcher {
   readonly #source: PrefetcherParts;
-  /** By number modulo `PARTS`. */
+  /** The parts, indexed by their number modulo `PARTS`. */
   #parts: (Part | undefined)[] = [];
   #recent: Part | undefined;
   /** Number of the leading reader's part, and of the next part to load; -1 while idle. */
@@ -70,7 +70,7 @@ export class LogPrefetcher {
   #directFrom = Number.POSITIVE_INFINITY;
   #offers = 0;
   #wasRead = false;
-  /** The part being loaded, or -1. One at a time, because syncs need threads too. */
+  /** The part being loaded, or -1. Only one load runs at a time, because syncs need threads too. */
   #loading = -1;
   /** Called when a load has ended, also after an error. */
   onLoaded: (() => void) | undefined;
@@ -172,7 +172,7 @@ export class LogPrefetcher {
     if (this.#load(part)) this.#loading = number;
   }
 
-  /** Returns false if the read cannot begin. After an error, readers read by themselves. */
+  /** Returns false if the load cannot begin. After an error, readers read the files themselves. */
   #load(part: Part): boolean {
     const { segments } = this.#source;
     const parts = this.#parts;

@@ -1,9 +1,9 @@
 /**
- * Reads the records of the log's files in order, for recovery. Checks each one and stops at the
- * first that is not complete, which is where the log ends.
+ * Reads the records of the log's files in order, for recovery. Checks each one and stops at the first
+ * that is not complete, which is where the log ends.
  *
- * It can write the checked bytes to the files again. After a failed sync the system may show pages
- * that it will never write to disk, and later return other bytes for them.
+ * The scan can write the checked bytes to the files again, because after a failed sync the system may
+ * show pages that it will never write to disk, and later return other bytes for them.
  */
 import {
   crc32,
@@ -33,10 +33,10 @@ import { bodyAt, storeTimestampAt } from './record-layout.ts';
 import { findFirstPlace } from './record-search.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
-/** The size that a disk writes completely or not at all. */
+/** The unit that a disk writes either completely or not at all. */
 export const SECTOR_BYTES = 512;
 
-/** Results of reading a record; a positive result is its size, with its header if it has one. */
+/** Results of reading a record. A positive result is the record's size, including any header. */
 const NOT_A_RECORD = 0;
 export const BLANK = -1;
 /** The record continues after the available bytes. */
@@ -47,7 +47,6 @@ export interface LogRange {
   readonly end: number;
 }
 
-/** Limits and extra tasks of a scan. */
 export interface ScanOptions {
   /** Stops at the first record that begins at or after this offset. */
   readonly until?: number;
@@ -55,15 +54,15 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
-  /** After `validEnd`: finds where the log goes on after invalid bytes. If absent, `error` is thrown. */
+  /** Finds where the log goes on after invalid bytes beyond `validEnd`. If unset, `error` is thrown. */
   readonly findDamageEnd?: (offset: number, error?: DiskError) => number | undefined;
-  /** With an `error`, the bytes could not be read. The error is thrown unless the log has copies. */
+  /** Reports damage. `error` is set for unreadable bytes; it is thrown unless the log has copies. */
   readonly onDamage?: (from: number, end: number, error?: DiskError) => void;
-  /** Whether a record that `isChanged` counts as invalid. By default it is visited. */
+  /** Whether a record with `isChanged` counts as invalid. By default, the scan visits the record. */
   readonly rejectsChanged?: (offset: number) => boolean;
-  /** The end of the log may have been cut by a power failure or a full disk. */
+  /** Whether a power failure or a full disk may have left the last write incomplete. */
   readonly mayBeTorn?: boolean;
-  /** In a DLedger log, the term of the entry before the start. */
+  /** In a DLedger log, the term of the entry just before the start of the scan. */
   readonly termBefore?: number;
 }
 
@@ -74,7 +73,7 @@ export class ScannedRecord {
   buffer: Buffer = Buffer.alloc(0);
   logOffset = 0;
   size = 0;
-  /** The header of the record's entry in a DLedger log. Both fields are 0 without an entry. */
+  /** The size and term of the record's DLedger header. Both are 0 if it has no header. */
   headerBytes = 0;
   term = 0;
   queueId = 0;
@@ -85,9 +84,9 @@ export class ScannedRecord {
   topicEnd = 0;
   propertiesStart = 0;
   propertiesEnd = 0;
-  /** Whether its seal shows that every byte is as it was written. */
+  /** Whether the record has a seal that shows that no byte has changed. */
   isSealed = false;
-  /** Whether its seal shows a change. Its lengths and its body are right. */
+  /** Whether the record's seal shows a change, although its lengths and its body are correct. */
   isChanged = false;
   /** Whether `read` verifies checksums. */
   verifies = true;
@@ -101,12 +100,15 @@ export class ScannedRecord {
     return this.logOffset + this.size;
   }
 
-  /** Excludes the seal, which differs in each record, so no cache of a `PropertyScan` would match. */
+  /** The end of the properties without the seal, which is unique and would defeat the scan's cache. */
   get ownPropertiesEnd(): number {
     return this.isSealed ? this.propertiesEnd - SEAL_BYTES : this.propertiesEnd;
   }
 
-  /** RocketMQ leaves cut entries in the file. Only their older term shows that they were cut. */
+  /**
+   * Whether the record is torn, or an entry that RocketMQ cut. Cut entries stay in the file; only their
+   * older term shows that.
+   */
   isAfterEnd(termBefore: number, mayBeTorn: boolean): boolean {
     return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.#isTorn);
   }
@@ -121,14 +123,12 @@ export class ScannedRecord {
     return this.isChanged || this.#isTorn;
   }
 
-  /**
-   * Whether the last sector was never written. It then contains zeros, and no checksum covers it.
-   */
+  /** Whether the record's last sector was never written, and so has zeros that no checksum covers. */
   get #isTorn(): boolean {
     const { buffer, propertiesEnd, propertiesStart } = this;
     if (buffer[propertiesEnd - 1] !== 0) return false;
     const sectorBytes = this.end % SECTOR_BYTES || SECTOR_BYTES;
-    // Without properties a record ends with their length, two bytes of zeros.
+    // A record without properties ends with their length, which is two bytes of zeros.
     const zeros = propertiesEnd > propertiesStart ? 0 : 2;
     if (sectorBytes <= zeros || sectorBytes >= this.size) return false;
     let at = propertiesEnd - 1;
@@ -180,7 +180,7 @@ export class ScannedRecord {
   }
 
   #isIntact(view: DataView, position: number, bodyStart: number, bodyEnd: number): boolean {
-    // A whole seal covers the body too.
+    // A valid seal covers the body too.
     if (this.#readSeal(view, position, position + this.size)) return true;
     return crc32(this.buffer, bodyStart, bodyEnd) === view.getInt32(position + RECORD.bodyCrc);
   }
@@ -193,7 +193,7 @@ export class ScannedRecord {
     return this.isSealed;
   }
 
-  /** The record was copied to `buffer`, `distance` bytes further. */
+  /** Adjusts the positions after the record was copied to `buffer`, `distance` bytes further on. */
   moveTo(buffer: Buffer, distance: number): void {
     this.buffer = buffer;
     this.topicStart += distance;
@@ -226,7 +226,7 @@ export class LogScan {
   /** Checked bytes from `#rewriteFrom` to `#checkedEnd` must still be written again. */
   #rewriteFrom = Number.POSITIVE_INFINITY;
   #checkedEnd = 0;
-  /** A block before this offset could not be read, so records are read one by one. */
+  /** A block before this offset was unreadable, so up to this offset records are read one by one. */
   #failedEnd = 0;
   /** Why the last record could not be read. */
   error: DiskError | undefined;
@@ -323,9 +323,7 @@ export class LogScan {
     }
   }
 
-  /**
-   * Reads a block from `offset`, or more if the record there is larger, but never beyond the file.
-   */
+  /** Reads a block from `offset` on, or more for a larger record, but never beyond the file's end. */
   #fill(offset: number, blockBytes: number): boolean {
     if (!this.#segments.has(offset)) return false;
     this.#rewrite();

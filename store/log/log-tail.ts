@@ -1,18 +1,17 @@
 /**
- * The end of the commit log, kept in memory. Records are encoded here in place and written to the
- * files once a turn. Consumers and replicas read them here without a copy.
+ * The end of the commit log, kept in memory. Records are encoded here in place and written to the files
+ * once a turn. Consumers and replicas read them here without a copy.
  *
  * It consists of chunks in log order. A record never spans two chunks. The last `EXTRA_BYTES` of a
  * chunk hold no record, so a blank record and an end mark always fit after the newest one.
  *
- * Invariant: unwritten records are never dropped, even beyond the memory limit; the writer must
- * keep their number small. Bytes that readers have borrowed are not overwritten before they are
- * given back. If a chunk is still borrowed when it should be reused, it is left to the garbage
- * collector.
+ * Invariant: unwritten records are never dropped, even beyond the memory limit; the writer must keep
+ * the unwritten part small. Bytes that readers have borrowed are not overwritten before they are given
+ * back. If a chunk is still borrowed when it should be reused, it is left to the garbage collector.
  */
 import { viewOf } from '../../protocol/mod.ts';
 
-/** Chunks grow from the first size to the second, so that an idle broker needs little memory. */
+/** Chunks grow from `CHUNK_BYTES_MIN` to `CHUNK_BYTES`, so an idle broker needs little memory. */
 const CHUNK_BYTES_MIN = 256 * 1024;
 const CHUNK_BYTES = 1024 * 1024;
 /** Room for a blank record and for an end mark. */
@@ -44,7 +43,7 @@ export class Chunk {
 }
 
 export class LogTail {
-  /** Oldest first; the last one is `current`. */
+  /** The chunks, oldest first. The last chunk is `current`. */
   readonly #chunks: Chunk[] = [];
   readonly #bytesMax: number;
   readonly #chunkBytesMax: number;
@@ -71,10 +70,7 @@ export class LogTail {
     return current.hasRoom(bytes) ? current : this.#begin(current.end, bytes);
   }
 
-  /**
-   * Continues in a new chunk at `offset`, because a chunk never spans two files. There may be a gap
-   * before it.
-   */
+  /** Begins a new chunk at `offset`, possibly after a gap. A chunk never spans two files. */
   startAt(offset: number): void {
     this.#begin(offset, 0);
   }
@@ -140,7 +136,7 @@ export class LogTail {
     return chunk;
   }
 
-  /** Drops the oldest written chunks until `bytes` more fit. Returns a dropped chunk that can hold them. */
+  /** Drops the oldest written chunks to make room for `bytes`. Returns one to reuse, if any fits. */
   #dropOldest(bytes: number): Chunk | undefined {
     let reusable: Chunk | undefined;
     while (this.#bytes + bytes > this.#bytesMax) {

@@ -1,7 +1,8 @@
 /**
- * `gantry-lost/`: ends of the log that this site has dropped to follow the other site's log (ADR 67).
- * Nothing here expires. Each tail is a folder `EPOCH-FROM-END` with sparse files like the log's. The
- * folder gets that name when all its bytes are durable, and loses it before any byte is removed.
+ * `gantry-lost/`: the tails of the log that this site has dropped to follow the other site's log (ADR
+ * 67). They never expire. Each tail is a folder `EPOCH-FROM-END` with sparse files like those of the
+ * log. The folder gets that name once all its bytes are durable, and is renamed before any byte is
+ * removed.
  */
 import { type Disk, makeDurableFolder, type OpenFile } from '../../runtime/mod.ts';
 import { OpenFiles } from '../files/open-files.ts';
@@ -25,7 +26,7 @@ export interface TailPage {
 }
 
 export class LostFiles {
-  /** Port to the owner: the start of a tail in the log that is not copied yet. No cleanup removes it. */
+  /** Set by the owner: the start of a tail that is not copied yet. Cleanup never removes that tail. */
   heldFrom = (): number => Number.POSITIVE_INFINITY;
   readonly #disk: Disk;
   readonly #root: string;
@@ -40,7 +41,7 @@ export class LostFiles {
   }
 
   list(): TailRange[] {
-    // The last process may have ended between a rename and its sync.
+    // Sync first, because the previous process may have ended between a rename and its sync.
     if (this.#disk.exists(this.#folder)) this.#disk.syncFolder(this.#folder);
     return this.#disk.list(this.#folder).flatMap(({ name }) => {
       const [, epoch, from, end] = NAME.exec(name) ?? [];
@@ -48,16 +49,13 @@ export class LostFiles {
     });
   }
 
-  /** Whether a copy keeps the used share of the disk below `ratio`, or hardly changes it. */
+  /** Whether a copy of the tail keeps the disk's used share below `ratio`, or hardly changes it. */
   hasRoom({ end, from }: TailRange, ratio: number): boolean {
     const { freeBytes, totalBytes } = this.#disk.space(this.#root);
     return end - from <= Math.max(freeBytes - (1 - ratio) * totalBytes, freeBytes / 100);
   }
 
-  /**
-   * Copies the tail from the log while it `isWanted`. Resolves with true if done; rejects with
-   * `DiskError`.
-   */
+  /** Copies the tail while `isWanted`. Resolves with true if complete. Rejects with `DiskError`. */
   async save(tail: TailRange, isWanted: () => boolean): Promise<boolean> {
     const folder = this.#pathOf(tail) + UNFINISHED;
     makeDurableFolder(this.#disk, folder);
@@ -103,7 +101,7 @@ export class LostFiles {
     }
   }
 
-  /** Call `removeUnfinished` afterwards. Throws `DiskError`. */
+  /** Marks the tail for removal. Call `removeUnfinished` afterwards. Throws `DiskError`. */
   discard(tail: TailRange): void {
     const path = this.#pathOf(tail);
     if (this.#disk.exists(path)) this.#disk.rename(path, path + UNFINISHED);
@@ -124,7 +122,7 @@ export class LostFiles {
   #segmentsIn(folder: string, files: OpenFiles): Segments {
     const { fileBytes, remover } = this.#log;
     const deps = { root: this.#root, files, remover, unsyncedFolders: new Set<string>() };
-    // With `hasCopies`, a scan skips what it cannot read.
+    // `hasCopies` makes a scan skip what it cannot read.
     return Object.assign(new Segments(deps, folder, fileBytes), { hasCopies: true });
   }
 }

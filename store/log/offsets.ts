@@ -1,6 +1,6 @@
 /**
- * The two kinds of position that RocketMQ calls "offset". As separate types, the compiler does not
- * let us mix them up.
+ * The two kinds of position that RocketMQ calls "offset". They are separate types, so that the compiler
+ * prevents mixing them up.
  */
 declare const unit: unique symbol;
 type Unit<Name extends string> = number & { readonly [unit]: Name };

@@ -20,10 +20,10 @@ export class Preallocation {
   readonly #disk: PreallocationDisk;
   /** Start of the file that is being made durable; infinite if there is none. */
   start = Number.POSITIVE_INFINITY;
-  /** Number of files created. Used to ignore the callbacks of earlier files. */
+  /** Number of files created. It is used to ignore late callbacks for earlier files. */
   #made = 0;
   readonly #background: Pick<BackgroundDisk, 'write'>;
-  /** Creates the file after the last one of `#segments`. */
+  /** The running creation of the file that follows the last file of `#segments`. */
   #creation: RunningWrites | undefined;
 
   constructor(
@@ -36,13 +36,10 @@ export class Preallocation {
     this.#disk = disk;
   }
 
-  /**
-   * Creates the file; it becomes durable later. If the disk is full, the write that needs the file
-   * creates it.
-   */
+  /** Creates the next file in the background. On a full disk, the write that needs it creates it. */
   make(): void {
     const segments = this.#segments;
-    // With several folders, only `add` knows where the file belongs.
+    // If the log has several folders, only `add` knows where the file belongs.
     if (segments.isSpread) {
       this.#add();
       return;
@@ -66,8 +63,7 @@ export class Preallocation {
 
   /** Makes the existing file at `start` durable in the background. */
   sync(start: number): void {
-    // A write that reaches this file must now make it durable, unless the sync below is done
-    // before.
+    // Until the sync below has finished, a write that reaches this file must make the file durable.
     this.start = start;
     let file: OpenFile;
     try {
@@ -94,7 +90,7 @@ export class Preallocation {
     );
   }
 
-  /** Called when the log has reached the file: makes it durable now and blocks meanwhile. */
+  /** Makes the file durable with blocking calls. Called when the log has reached the file. */
   finishNow(): void {
     const { start } = this;
     syncOrEnd(() => {

@@ -18,7 +18,7 @@ import {
  */
 export const BEFORE_BODY_BYTES = 16;
 export const TOPIC_BYTES_MAX = 255;
-/** Longer topics need the second version of the record. */
+/** Longer topic names need version 2 of the record format. */
 export const TOPIC_BYTES_MAX_V1 = 127;
 /** Largest size of everything but the body: topic, properties, fixed fields. */
 export const BESIDES_BODY_BYTES_MAX = 65_536;
@@ -52,10 +52,7 @@ export function hasQueueOffset(sysFlag: number): boolean {
   );
 }
 
-/**
- * Whether the record holds many messages, as RocketMQ stores them for topics with
- * `queue.type=BatchCQ`.
- */
+/** Whether the record holds a batch, as RocketMQ stores it for topics with `queue.type=BatchCQ`. */
 export function isBatch(sysFlag: number): boolean {
   return (sysFlag & SYS_FLAG.innerBatch) !== 0;
 }

@@ -22,13 +22,13 @@ export class RecordReader {
   readonly #head: Buffer = Buffer.alloc(HEAD_BYTES);
   readonly #headView = viewOf(this.#head);
 
-  /** With `cold`, its reads take part in the attempts of `ColdFiles`. */
+  /** If `cold` is given, reads take part in the attempts of `ColdFiles`. */
   constructor(log: CommitLog, cold?: ColdLog) {
     this.#log = log;
     this.#cold = cold;
   }
 
-  /** A copy of the record at `offset`, in `into` if it fits; undefined if there is none. */
+  /** Copies the record at `offset`, into `into` if it fits. Undefined if there is no record. */
   find(offset: number, into?: Buffer): Buffer | undefined {
     if (!this.#mayBegin(offset)) return undefined;
     const cold = this.#findCold(offset);
@@ -47,7 +47,7 @@ export class RecordReader {
     return copied === size ? record : undefined;
   }
 
-  /** Ends an attempt that has not loaded the head of a cold record. */
+  /** Ends the running `ColdFiles` attempt if the record is cold and its head is not loaded. */
   #findCold(offset: number): ColdLog | undefined {
     return this.#cold?.require(offset, HEAD_BYTES) === true ? this.#cold : undefined;
   }
@@ -55,12 +55,12 @@ export class RecordReader {
   /** Store time of the record or entry at `offset`; undefined if there is none. */
   readonly storeTimeOf = (offset: number): number | undefined => {
     if (!this.#readHead(offset) && !this.#readHead(this.skipHeader(offset))) return undefined;
-    // With copies, the caller verifies the whole record.
+    // If the log has copies, the caller verifies the whole record, so load all of it.
     if (this.#log.segments.hasCopies) this.#cold?.require(offset, this.#head.readInt32BE(0));
     return readLong(this.#head, storeTimestampAt(this.#head.readInt32BE(RECORD.sysFlag)));
   };
 
-  /** Whether the log can be cut at `offset`: a record, entry or blank begins there, or the log ends. */
+  /** Whether the log can be cut at `offset`: at its end, or where a record, entry or blank begins. */
   isBoundary(offset: number): boolean {
     if (offset === this.#log.writtenEnd || this.isBlank(offset)) return true;
     return this.#readHead(this.skipHeader(offset));
@@ -95,7 +95,7 @@ export class RecordReader {
     return isInside && this.#fillHead(offset, bytes);
   }
 
-  /** With copies, unreadable bytes count as damage, and the log has asked for their repair. */
+  /** If the log has copies, unreadable bytes count as damage; their repair is already requested. */
   #fillHead(offset: number, bytes: number): boolean {
     this.#cold?.require(offset, bytes);
     try {
@@ -125,7 +125,7 @@ export class RecordReader {
     return isWhole ? this.#sizeIn(this.#headView, 0, offset) : 0;
   }
 
-  /** The size of the record at `at` of `view`; 0 if it is not the record of this log offset. */
+  /** The size of the record at `at` in `view`; 0 unless it is the record for log offset `offset`. */
   #sizeIn(view: DataView, at: number, offset: number): number {
     const size = view.getInt32(at + RECORD.size);
     return isRecordAt(view, at, offset) && offset + size <= this.#log.writtenEnd ? size : 0;

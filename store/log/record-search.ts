@@ -9,7 +9,7 @@ const MAGIC_START = Buffer.from([MAGIC_V1 >> 24, MAGIC_V1 >> 16, MAGIC_V1 >> 8])
 
 type Accepts = (offset: number) => boolean;
 
-/** The first accepted place in [from, end). */
+/** The first offset in [from, end) at which a record may begin and which the caller accepts. */
 export function findFirstPlace(
   segments: Segments,
   from: number,
@@ -23,7 +23,7 @@ export function findFirstPlace(
   return undefined;
 }
 
-/** The last accepted place before `offset` in its file. */
+/** Like `findFirstPlace`, for the last offset before `offset` in the same file. */
 export function findLastPlace(
   segments: Segments,
   offset: number,
@@ -37,7 +37,7 @@ export function findLastPlace(
   return undefined;
 }
 
-/** A record contains its own log offset, which must match. */
+/** Lists the offsets at which a record may begin. A record contains its own log offset. */
 function listPlaces(segments: Segments, start: number, end: number): number[] {
   const block = segments.salvage(start, end - start + RECORD_BYTES_MIN);
   const view = viewOf(block);

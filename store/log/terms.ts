@@ -8,7 +8,7 @@ export interface Term {
   readonly start: number;
 }
 
-/** Records without a header have the term 0, and so do all records before them. */
+/** Records without a header count as term 0, and so do all records before them. */
 export function findTerms(segments: Segments, end: number): Term[] {
   const scan = new LogScan(segments);
   const starts = segments.starts.filter((start) => start < end);
@@ -33,7 +33,7 @@ export function findTerms(segments: Segments, end: number): Term[] {
     const until = isUniform ? start + 1 : Math.min(end, start + segments.fileBytes);
     if (firstTerms[index] === 0) lastEnd = start;
     const scannedEnd = scan.run(start, visit, { until, validEnd: until });
-    // The blank that ends the plain part of a log belongs to that part.
+    // The blank record that ends the plain part of a log belongs to the plain part.
     if (firstTerms[index] === 0) lastEnd = scannedEnd;
   }
   return terms;

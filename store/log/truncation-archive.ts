@@ -1,7 +1,7 @@
 /**
- * `gantry-cut/`: the parts of the log that were cut off because the master does not have them, or
- * that a start has found after the end. They are kept for the retention time, so that an administrator
- * can search them for lost messages. Each is a file named `OFFSET-TIME`.
+ * `gantry-cut/`: the parts of the log that were cut off because the master does not have them, or that
+ * were found after the log's end at startup. They are kept for the retention time, so that an
+ * administrator can search them for lost messages. Each is a file named `OFFSET-TIME`.
  */
 import { type Disk, DiskError, makeDurableFolder } from '../../runtime/mod.ts';
 import type { FileRemover } from '../files/file-remover.ts';
@@ -45,7 +45,7 @@ export class TruncationArchive {
     return path;
   }
 
-  /** Removes the parts that were saved before `wallMs`; returns how many there were. */
+  /** Removes the parts that were saved before `wallMs`. Returns their number. */
   removeBefore(wallMs: number, remover: FileRemover): number {
     const old = this.#disk.list(this.#folder).filter(({ name }) => {
       const savedMs = NAME.exec(name)?.[1];

@@ -8,13 +8,10 @@ import type { Chunk } from './log-tail.ts';
 const BUFFER_BYTES = 256 * 1024;
 const BUFFERS_MAX = 8;
 
-/**
- * A pool of read buffers. All have the same size, so that each one fits any read that is not huge.
- */
+/** A pool of read buffers. All have the same size, which is enough for all but huge reads. */
 export class ReadBuffers {
   readonly #free: Buffer[] = [];
 
-  /** A buffer of at least `bytes`. */
   take(bytes: number): Buffer {
     if (bytes > BUFFER_BYTES) return Buffer.allocUnsafeSlow(bytes);
     return this.#free.pop() ?? Buffer.allocUnsafeSlow(BUFFER_BYTES);
@@ -26,7 +23,7 @@ export class ReadBuffers {
 }
 
 export class ZeroCopyBytes {
-  /** In log order. Do not modify them. */
+  /** The bytes, in log order. Do not modify them. */
   readonly buffers: Buffer[] = [];
   readonly #chunks: Chunk[] = [];
   readonly #read: Buffer[] = [];

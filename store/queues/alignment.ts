@@ -16,7 +16,7 @@ export interface AlignmentParts {
     isIntact(queue: ConsumeQueue, offset: number): boolean;
     readonly skipped: { readonly areOpen: boolean };
   };
-  /** The entries of all messages from `start` on were made in this process, unless `skipped`. */
+  /** This process has created the entries of all messages from `start` on, except the `skipped` ones. */
   readonly recovered: {
     readonly start: number;
     readonly skipped: readonly { readonly end: number }[];
@@ -25,13 +25,13 @@ export interface AlignmentParts {
 
 export interface QueueEnds {
   readonly name: string;
-  /** By queue id. Other queues were empty. */
+  /** The end of each queue, by queue id. Queues that are not listed were empty. */
   readonly ends: ReadonlyMap<number, number>;
   /** The log offset at which the queues had these ends. */
   readonly at: number;
 }
 
-/** Returns false if the topic has nothing left, and should be removed. Throws `DiskError`. */
+/** Aligns the queues. Returns false if the topic should be removed instead. Throws `DiskError`. */
 export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
   const { extents, queues } = parts;
   const { at, ends, name } = wanted;
@@ -39,7 +39,7 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
   if (ends.size === 0 && queues.queuesOf(name).every(isUnused)) return false;
   for (const queue of findMisaligned(parts, wanted)) {
     const [end, { maxOffset, minOffset, nextOffset }] = [ends.get(queue.queueId) ?? 0, queue];
-    // The missing messages have expired only if all earlier messages have expired.
+    // The missing messages can have expired only if all earlier messages have expired too.
     const mayBeDamaged = minOffset < maxOffset || parts.repair.skipped.areOpen;
     if (end > 0 && mayBeDamaged && maxOffset === nextOffset) {
       queues.leaveHole(queue, end);
@@ -55,7 +55,7 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
 
 /** The queues that `alignQueues` would change. Throws `DiskError`. */
 export function findMisaligned(parts: AlignmentParts, wanted: QueueEnds): ConsumeQueue[] {
-  // A later message has already corrected its queue, because it carries its queue offset.
+  // Skip queues with a later message: its queue offset has already corrected the queue.
   return findDifferent(parts, wanted).filter((queue) => !mayHaveLater(parts, queue, wanted.at));
 }
 
@@ -75,7 +75,7 @@ function findDifferent({ queues }: AlignmentParts, { name, ends }: QueueEnds): C
 function mayHaveLater(parts: AlignmentParts, queue: ConsumeQueue, at: number): boolean {
   const { dispatch } = parts;
   const { maxOffset, minOffset, nextOffset } = queue;
-  // The offsets do not show pending messages if the queue restarts among them.
+  // Ask the ring, because the queue's offsets do not show pending messages if it restarts among them.
   if (dispatch.pending.hasAfter(queue.reference, at)) return true;
   if (nextOffset > maxOffset) return dispatch.end > at;
   if (minOffset === maxOffset) return false;
@@ -90,9 +90,9 @@ function isUndecided(
 ): boolean {
   const { maxOffset, minOffset, nextOffset, topic } = queue;
   if (nextOffset > maxOffset || minOffset === maxOffset) return false;
-  // A later message would have a new entry. But a damaged queue of batches takes no new entries.
+  // A later message would have a freshly written entry, except in a damaged queue of batches.
   if (at >= (recovered.skipped.at(-1)?.end ?? recovered.start) && !topic.hasBatches) return false;
-  // An earlier message may decide the question.
+  // If the last intact entry is after `at`, the damaged entry does not matter.
   const isLater = queue.logOffsetOf(maxOffset - 1) < 0 && queue.lastRecord > at;
   return !isLater && !repair.isIntact(queue, maxOffset - 1);
 }

@@ -1,9 +1,9 @@
 /**
- * The units of a queue with batches, numbered from the first one that the queue ever had: unit u is
- * at byte 46 u of the files. The newest ones are in memory and written later, many at once.
+ * The units of a queue with batches, numbered from the first unit that the queue ever had: unit u is at
+ * byte 46 × u of the files. The newest units are in memory and written later, many at once.
  *
- * Invariant: `first ≤ first in memory ≤ written ≤ end`, and the newest unit is in memory until the
- * next one is added, because it may still get messages.
+ * Invariant: `first ≤ first in memory ≤ written ≤ end`, and the newest unit is in memory until the next
+ * one is added, because it may still get messages.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
@@ -13,7 +13,7 @@ import { addChecksums, takeChecksums } from './entry-checksum.ts';
 import type { QueueMemory } from './queue-memory.ts';
 
 const MEMORY_UNITS_MIN = 8;
-/** Units to keep in memory, if they can be written. */
+/** Maximum number of units in memory, unless writing fails. */
 const MEMORY_UNITS_MAX = 128;
 const PAGE_UNITS = 89;
 
@@ -57,10 +57,7 @@ export class BatchFiles {
     return this.#segments.isEmpty;
   }
 
-  /**
-   * Finds the files and their last unit. With `logEnd`, units of records from there on, and all
-   * that follows them, are cleared.
-   */
+  /** Finds the files and their last unit. Clears all units from the first one at or after `logEnd`. */
   load(mode: LoadMode, logEnd = Number.POSITIVE_INFINITY): void {
     this.#segments.load(mode);
     this.#setEnd(this.#findEnd(logEnd));
@@ -75,12 +72,12 @@ export class BatchFiles {
     this.#end++;
   }
 
-  /** The newest unit has one more message. */
+  /** Adds one more message to the newest unit. */
   grow(): void {
     this.#newest.grow();
   }
 
-  /** Points `unit` to the unit with this number, until the next call for any queue. */
+  /** Points `unit` to the unit with this number. It is valid until the next call for any queue. */
   read(number: number, unit: UnitView): boolean {
     if (number < this.first || number >= this.#end) return false;
     if (number >= this.#memoryFirst) {
@@ -125,7 +122,7 @@ export class BatchFiles {
   cutTo(end: number): void {
     this.writeOut();
     const position = end * UNIT_BYTES;
-    // Without an older unit, it is unknown whether the names of the folders are durable.
+    // If no older unit exists, the names of the folders may not be durable yet.
     if (end === this.first) this.#segments.noteUnsynced();
     this.#segments.removeFrom(Math.max(position, this.#segments.start + 1));
     if (this.#segments.has(position)) {
@@ -135,7 +132,7 @@ export class BatchFiles {
     this.#setEnd(end);
   }
 
-  /** The files are removed with their topic's folder, so nothing may read or write them any more. */
+  /** Drops all units, so that nothing uses the files, which are removed with their topic's folder. */
   forget(): void {
     this.#setEnd(0);
   }
@@ -182,8 +179,8 @@ export class BatchFiles {
   }
 
   /**
-   * Whether a unit is there that fits the previous unit. A power failure can zero the log offset of a
-   * unit together with the whole previous unit.
+   * Whether this unit exists and continues the previous unit. A power failure can zero the log offset
+   * of a unit together with the whole previous unit.
    */
   #isValid(number: number, first: number, logEnd: number): boolean {
     const unit = new UnitView();

@@ -1,7 +1,7 @@
 /**
- * A queue of a topic with `queue.type=BatchCQ`: one unit (`batch-unit.ts`) for each record, which is
- * a message or a batch of them. Each message has its own queue offset; its unit is found by
- * bisection.
+ * A queue of a topic with `queue.type=BatchCQ`: one unit (`batch-unit.ts`) for each record, which is a
+ * message or a batch of them. Each message has its own queue offset; its unit is found by binary
+ * search.
  *
  * If units are missing or damaged, the queue falls behind: it counts new messages but does not add
  * them, until `batch-repair.ts` has read all of them from the log.
@@ -26,12 +26,12 @@ export class BatchQueue extends ConsumeQueue {
   #min = 0;
   #max = 0;
   /**
-   * Queue offset after the newest unit, and log offset of its record. The log offset is -1 once the
-   * unit can get no more messages.
+   * Queue offset after the newest unit, and log offset of that unit's record. The log offset is -1 once
+   * no more messages can be added to the unit.
    */
   #unitsEnd = 0;
   #newest = -1;
-  /** The unit that was found last. Consumers go on from there. */
+  /** The number of the unit that was found last. Consumers usually continue from that unit. */
   #found = 0;
   #isBehind = false;
   /** Whether the queue is known to have had messages, though its files may be gone. */
@@ -78,7 +78,7 @@ export class BatchQueue extends ConsumeQueue {
     }
   }
 
-  /** An entry stands for all messages of a record from `offset` on; see `run.messages`. */
+  /** Each entry covers all messages of a record from `offset` on. `run.messages` has their numbers. */
   entries(offset: number, entriesMax: number, run: QueueEntries): void {
     run.count = 0;
     if (offset >= this.#max || offset < 0) return;
@@ -99,7 +99,7 @@ export class BatchQueue extends ConsumeQueue {
     }
   }
 
-  /** Whether the next unit goes on at `end`. If not, one of the two units is damaged. */
+  /** Whether the unit after unit `number` begins at `end`. If not, one of the two is damaged. */
   #endsAt(number: number, end: number): boolean {
     const isNewest = number + 1 === this.#files.end;
     const unit = this.#unit;
@@ -125,7 +125,8 @@ export class BatchQueue extends ConsumeQueue {
 
   recover(logMin: number, logEnd: number, extent?: QueueExtent): FilesState {
     this.#files.load('derived', logEnd);
-    // The scan of the log adds the rest. If it does not fit, units are missing.
+    // The scan of the log will add the later units. If they do not continue the queue, units are
+    // missing.
     return this.#begin(logMin, extent, (end) => this.#max <= end);
   }
 
@@ -183,7 +184,7 @@ export class BatchQueue extends ConsumeQueue {
       else high = middle;
     }
     const first = files.read(low, unit) ? unit.first : this.#max;
-    // `first` and `expiredEnd` are equal, unless one of the units has changed.
+    // `first` and `expiredEnd` are equal, unless one of the two units is damaged.
     const expiredEnd = low < files.end && files.read(low - 1, unit) ? unit.end : first;
     this.#min = Math.max(this.#min, Math.min(first, expiredEnd, this.damagedFrom));
   }
@@ -197,7 +198,7 @@ export class BatchQueue extends ConsumeQueue {
     this.correctMin(logMin);
   }
 
-  /** Units from `offset` on are missing or damaged. */
+  /** Notes that the units from `offset` on are missing or damaged. */
   fallBehind(offset: number): void {
     this.#isBehind = true;
     this.damagedFrom = Math.min(this.damagedFrom, offset);
@@ -238,10 +239,7 @@ export class BatchQueue extends ConsumeQueue {
     return lost;
   }
 
-  /**
-   * Ends the repair, after the whole log was scanned. Returns how many messages are missing at the
-   * end of the queue.
-   */
+  /** Ends the repair after the log scan. Returns how many messages are missing at the queue's end. */
   finishRepair(logMin: number): number {
     this.#catchUp();
     const lost = this.#fillTo(this.#max);
@@ -290,11 +288,11 @@ export class BatchQueue extends ConsumeQueue {
     this.damagedEnd = 0;
   }
 
-  /** Adds units without messages up to `end`. Returns how many messages are lost there. */
+  /** Adds filler units up to `end`. Returns the number of lost messages that they stand for. */
   #fillTo(end: number): number {
     const isFirst = !this.#files.read(this.#files.end - 1, this.#unit);
     const { logOffset, storeTimestamp } = isFirst ? NO_RECORD : this.#unit;
-    // Without an older unit, the messages have expired: one unit is enough to know the end.
+    // If no older unit exists, the messages have expired, and one filler is enough to record the end.
     const start = isFirst ? Math.max(0, end - 1) : this.#unitsEnd;
     if (end - start > GAP_MAX) {
       this.#files.removeAll();
@@ -308,7 +306,7 @@ export class BatchQueue extends ConsumeQueue {
     return isFirst ? 0 : Math.max(0, end - start);
   }
 
-  /** The last unit that begins at or before `offset`; less than the first if there is none. */
+  /** The last unit that begins at or before `offset`; a number below the first unit if none does. */
   #find(offset: number): number {
     const files = this.#files;
     const unit = this.#unit;
@@ -326,7 +324,7 @@ export class BatchQueue extends ConsumeQueue {
     return low;
   }
 
-  /** A damaged unit counts as present: reading it starts the repair. */
+  /** A damaged unit does not count as expired, so that a read of it starts the repair. */
   #isExpired({ first, isWritten, logOffset }: UnitView, logMin: number): boolean {
     return isWritten && logOffset < logMin && (first < this.#min || !this.isOutOfOrder(first));
   }

@@ -1,13 +1,12 @@
 /**
- * How a record says that it is a batch: with a system flag and the properties INNER_NUM, the number
- * of its messages, and INNER_BASE, the queue offset of the first one.
+ * A record is marked as a batch by a system flag and two properties: `INNER_NUM` is the number of its
+ * messages, and `INNER_BASE` is the queue offset of the first message.
  */
 import { formatProperties, PROPERTY, parseProperties } from '../../protocol/mod.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
 import { isBatch } from '../log/record-layout.ts';
 import { BATCH_MESSAGES_MAX } from './batch-unit.ts';
 
-/** The properties of a batch. */
 export function batchProperties(messages: number, first: number): Buffer {
   const properties = new Map([
     [PROPERTY.INNER_NUM, String(messages)],
@@ -16,7 +15,6 @@ export function batchProperties(messages: number, first: number): Buffer {
   return Buffer.from(formatProperties(properties));
 }
 
-/** The number of messages in a record. */
 export function countMessages(record: ScannedRecord): number {
   const { buffer, propertiesStart, propertiesEnd, sysFlag } = record;
   if (!isBatch(sysFlag)) return 1;

@@ -17,7 +17,6 @@ export const BATCH_MESSAGES_MAX = 0x7fff;
 
 const AT = { size: 8, tagsCode: 12, storeTimestamp: 20, first: 28, messages: 36, compacted: 38 };
 
-/** The fields of a new unit. */
 export interface Unit {
   readonly logOffset: number;
   readonly size: number;
@@ -28,7 +27,7 @@ export interface Unit {
   readonly messages: number;
 }
 
-/** A unit in memory, to be read field by field. One object is used for all units of a queue. */
+/** A view of a unit in memory. One object is reused for all units of a queue. */
 export class UnitView {
   view: DataView = new DataView(new ArrayBuffer(UNIT_BYTES));
   position = 0;
@@ -85,17 +84,14 @@ export class UnitView {
 
 const ENTRIES_MAX = 64;
 
-/**
- * Converts the units of a batch queue to ordinary queue entries, which is the only format that
- * readers know.
- */
+/** Converts a batch queue's units to ordinary queue entries, the only format that readers know. */
 export class BatchEntries {
   readonly #view = new DataView(new ArrayBuffer(ENTRIES_MAX * ENTRY_BYTES));
   readonly #messages = new Int32Array(ENTRIES_MAX);
   #run = new QueueEntries();
   #max = 0;
 
-  /** The next entries go to `run`, at most `entriesMax`. */
+  /** Makes `put` write to `run`, at most `entriesMax` entries. */
   begin(run: QueueEntries, entriesMax: number): void {
     run.view = this.#view;
     run.position = 0;

@@ -8,7 +8,7 @@ import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { QueueEntries } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';
 
-/** The most entries that are searched for the last message of a queue. */
+/** Maximum number of entries that are searched for the last message of a queue. */
 const LOST_ENTRIES_MAX = 1024;
 
 /** The rules of a topic that is compacted, or has a retention time of its own. */
@@ -16,40 +16,40 @@ export interface TopicCleanup {
   /** See the getters of `ConsumeQueue`. */
   servedFrom(queue: ConsumeQueue): number;
   wholeFrom(queue: ConsumeQueue): number;
-  /** Whether a read of new messages needs no file now, not even for `servedFrom`. */
+  /** Whether new messages can be read without reading a file, even to compute `servedFrom`. */
   knowsStart?(queue: ConsumeQueue): boolean;
   /** Called before the queue begins again at offset 0. */
   onRestart(queue: ConsumeQueue): void;
-  /** Only if old messages are in files of their own: the offset from which the log serves the queue. */
+  /** For a topic with old messages in separate files: the offset from which the log serves the queue. */
   keptEnd?(queue: ConsumeQueue): number;
-  /** The first messages from `offset` on, if they are in those files. */
+  /** The first messages from `offset` on, if they are in the topic's separate files. */
   readKept?(queue: ConsumeQueue, offset: number, recordsMax?: number): Buffer[];
-  /** Set only if a tier has the messages that have left the log. */
+  /** Set only if tiered storage has the messages that have left the log. */
   readonly tier?: TopicTier | undefined;
 }
 
 /**
  * Consecutive records that have not expired. The queue has no other records before the offset `end`.
- * Copy the bytes that must outlast the call, because the tier frees its memory.
+ * Copy any bytes that you keep, because the tier frees its memory.
  */
 export interface TieredRecords {
   readonly records: Buffer;
   readonly end: number;
 }
 
-/** The messages of one topic in slow storage. Only ask for offsets below a queue's `minOffset`. */
+/** The messages of one topic in tiered storage. Only ask for offsets below a queue's `minOffset`. */
 export interface TopicTier {
-  /** No message before this offset is left. The answer may be too low, and improve later. */
+  /** No message exists before the returned offset. The result may be too low, and improve later. */
   startOf(queue: ConsumeQueue): number;
-  /** The records from `offset` on. Undefined: they are being loaded. `goesOn`: more will be read. */
+  /** The records from `offset` on; undefined while loading. `goesOn` says that more reads follow. */
   find(queue: ConsumeQueue, offset: number, goesOn: boolean): TieredRecords | undefined;
-  /** Returns false if waiting would not help `find`. Otherwise calls `done`, even after a failure. */
+  /** Returns false if `find` needs no load. Otherwise loads, and calls `done` even after a failure. */
   loads(queue: ConsumeQueue, offset: number, done: () => void): boolean;
   /** The first tiered message stored at `timeMs` or later, if any. Rejects if the tier cannot tell. */
   findByTime(queue: ConsumeQueue, timeMs: number): Promise<number | undefined>;
   /**
-   * The store time of the first tiered message from `offset` on, if any. A promise means that the time
-   * is not known yet, and may be known when the promise resolves.
+   * The store time of the first tiered message from `offset` on, if any. Returns a promise if the time
+   * is not known yet; ask again when it resolves.
    */
   timeOf(queue: ConsumeQueue, offset: number): number | undefined | Promise<void>;
   forget(queue: ConsumeQueue): void;
@@ -71,7 +71,7 @@ export interface QueueTopic {
 export interface QueueIdentity {
   readonly topic: QueueTopic;
   readonly queueId: number;
-  /** Its number in the table of queues; the pending ring refers to queues by it. */
+  /** The queue's number in the table of queues. The pending ring refers to queues by this number. */
   readonly reference: number;
 }
 
@@ -83,21 +83,18 @@ export abstract class ConsumeQueue {
   readonly reference: number;
   /** The queue offset of the next message, confirmed or not. */
   nextOffset = 0;
-  /**
-   * Pulls that wait for new messages. They belong to the broker; the store does not read this
-   * field.
-   */
+  /** Pulls that wait for new messages. Only the broker uses this field. */
   waiters: unknown = undefined;
   /** Whether the queue is in the list of queues to write. */
   isDirty = false;
-  /** The round of `Extents` for which the queue is noted as changed; -1 if there is none. */
+  /** The round of `Extents` in which the queue was noted as changed; -1 if it never was. */
   notedRound = -1;
   /** Whether the queue got messages in the current round of `Dispatch`. */
   hasGrown = false;
   /** Entries from `damagedFrom` to `damagedEnd` are being repaired and cannot be read. */
   damagedFrom = Number.POSITIVE_INFINITY;
   damagedEnd = 0;
-  /** The queue's files were deleted. Remaining references must not add entries. */
+  /** Whether the queue's files were deleted. If so, no entries may be added. */
   isRemoved = false;
 
   constructor({ topic, queueId, reference }: QueueIdentity) {
@@ -109,7 +106,7 @@ export abstract class ConsumeQueue {
   /** The first offset whose message is still in the log; equal to `maxOffset` when none is. */
   abstract get minOffset(): QueueOffset;
 
-  /** The first offset for clients. It differs from `minOffset` only by the topic's `cleanup`. */
+  /** The first offset that clients can read. It equals `minOffset` unless the topic has a `cleanup`. */
   get servedFrom(): QueueOffset {
     const { cleanup } = this.topic;
     return cleanup === undefined ? this.minOffset : queueOffset(cleanup.servedFrom(this));
@@ -150,7 +147,7 @@ export abstract class ConsumeQueue {
     return offset >= this.maxOffset;
   }
 
-  /** Looks at the files now, if the queue was opened without them. */
+  /** Checks the files, if the queue was opened without reading them. */
   checkFiles(): void {}
 
   /**
@@ -182,7 +179,7 @@ export abstract class ConsumeQueue {
   /** Moves `minOffset` past the messages that are no longer in the log. */
   abstract correctMin(logMin: number): void;
 
-  /** The log still has the message at `offset`, although its entry may say that it has expired. */
+  /** Lowers `minOffset` to `offset`, whose message is in the log even if its entry looks expired. */
   abstract lowerMin(offset: number): void;
 
   /**
@@ -204,22 +201,23 @@ export abstract class ConsumeQueue {
   }
 
   /**
-   * Like `isGone`. But the files of a delay level have no checksums, so an entry there may only look
-   * expired. A repair then decides: it finds the record, or writes a filler.
+   * Like `isGone`, but does not trust an entry of a delay level that looks expired, because those files
+   * have no checksums. A repair then decides: it finds the record, or writes a filler.
    */
   isSurelyGone(offset: number, logMin: number): boolean {
     return this.isGone(offset, this.topic.isDelayTopic && !this.isInMemory(offset) ? 0 : logMin);
   }
 
-  /** Whether the entry cannot be read until it is repaired. Its message may be anywhere in the log. */
+  /** Whether the entry is unreadable until it is repaired. Its message may be anywhere in the log. */
   isDamaged(offset: number): boolean {
     const isInside = offset >= this.minOffset && offset < this.maxOffset;
     return isInside && this.logOffsetOf(offset) < 0 && !this.isGone(offset, 0);
   }
 
   /**
-   * Whether the entry before this message is damaged, or points to a later record. No record can
-   * confirm an entry that points to the expired part of the log, so only this order shows a change.
+   * Whether the previous entry is damaged or points to a later record. An entry that points to the
+   * expired part of the log cannot be compared with its record, so only the order can show that it is
+   * damaged.
    */
   isOutOfOrder(offset: number): boolean {
     const [logOffset, before] = [this.logOffsetOf(offset), this.firstOfRecord(offset) - 1];
@@ -258,8 +256,9 @@ export function firstFrom(queue: ConsumeQueue, low: number, logOffset: number): 
 }
 
 /**
- * The first offset for which `isBefore` is false. `isBefore` is undefined for a damaged entry; then a
- * later entry decides. If in doubt, the result is too low, so that damage hides no message.
+ * Binary search for the first offset for which `isBefore` is false. For a damaged entry, `isBefore`
+ * returns undefined, and a later entry decides. If in doubt, the result is too low, so that damage
+ * hides no message.
  */
 export function searchQueue(
   from: number,

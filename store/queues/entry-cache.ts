@@ -2,8 +2,8 @@
  * Cache of queue entries read from files. Consumers that are behind need the following entries with
  * their next pull.
  *
- * At most `PAGES_MAX` pages. They hold only entries that are normally not changed any more; code
- * that does change such entries must call `forget`.
+ * The cache has at most `PAGES_MAX` pages. They hold only entries that are normally not changed any
+ * more; code that does change such entries must call `forget`.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { ENTRY_BYTES, type QueueEntries } from './queue-entries.ts';

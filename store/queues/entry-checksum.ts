@@ -4,8 +4,8 @@
  *
  *     u8 'G' | u24 checksum of the entry and its number | i32 hash of tags
  *
- * Entries in memory do not have it. One that fails it reads as zeros, like one that was never written.
- * A delivery time needs the whole code, so the entries of delay levels have no checksum.
+ * Entries in memory have no checksum. An entry with a wrong checksum reads as zeros, as if it was never
+ * written. A delivery time needs the whole tags code, so the entries of delay levels have no checksum.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { TAGS_AT } from './queue-entries.ts';
@@ -13,7 +13,7 @@ import { TAGS_AT } from './queue-entries.ts';
 const MARK = 0x47;
 const HASH_AT = TAGS_AT + 4;
 
-/** Changes and returns `entries`. `first` is the number of the first entry in its queue. */
+/** Adds checksums to `entries` in place. `first` is the number of the first entry in its queue. */
 export function addChecksums(entries: Buffer, entryBytes: number, first: number): Buffer {
   const view = viewOf(entries);
   for (let at = 0, number = first; at < entries.length; at += entryBytes, number++) {
@@ -23,7 +23,7 @@ export function addChecksums(entries: Buffer, entryBytes: number, first: number)
   return entries;
 }
 
-/** The reverse of `addChecksums`, for entries that were read. Clears the entries that have changed. */
+/** Verifies and removes the checksums of entries that were read. Zeroes the damaged entries. */
 export function takeChecksums(entries: Buffer, entryBytes: number, first: number): void {
   const view = viewOf(entries);
   for (let at = 0, number = first; at < entries.length; at += entryBytes, number++) {
@@ -34,7 +34,7 @@ export function takeChecksums(entries: Buffer, entryBytes: number, first: number
   }
 }
 
-/** Covers whole words only: the last two bytes of a unit with batches are unused. */
+/** Covers only whole 32-bit words. The last two bytes of a batch unit are unused anyway. */
 function checksumOf(view: DataView, at: number, entryBytes: number, number: number): number {
   let sum = Math.imul(number, 0x85eb_ca6b);
   for (let word = at; word + 4 <= at + entryBytes; word += 4) {

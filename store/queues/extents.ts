@@ -1,19 +1,19 @@
 /**
- * `gantry-extents`: the first and last offsets of log and queues. A missing or emptied file looks
- * like one that never existed; this record shows what must be there.
+ * `gantry-extents`: the first and last offsets of log and queues. A missing or emptied file looks like
+ * a file that never existed, so the extents record what must exist.
  *
  *     header:      "GNTX" | i32 CRC of the rest | i32 bytes of a queue file | i32 index files
  *                  i64 begin of the log | i64 its last record, -1 when there is none | i64 its end
  *     each queue:  i32 CRC of the rest | i64 first entry | i64 end | i32 queue id | u8 length, topic
  *
- * The record of a removed queue is used again for a topic with a name of the same length, so the
- * file does not grow while topics come and go.
+ * The record of a removed queue is used again for a topic with a name of the same length, so the file
+ * does not grow while topics come and go.
  *
- * Written in place, only for the queues that changed, before the checkpoint names a new point.
- * Valid only together with that point, because another broker may have written later. If the file
- * is damaged, only this check is lost.
+ * The file is updated in place, only for the changed queues, before the checkpoint gets a new durable
+ * point. It is valid only together with that point, because RocketMQ may have written the store later.
+ * If the file is damaged, only the check for missing files is lost.
  *
- * Invariant: on disk it is never ahead of the log.
+ * Invariant: on disk, the extents are never ahead of the log.
  */
 import { crc32, hasBytesAt, readLong, viewOf, writeLong } from '../../protocol/mod.ts';
 import type { FileRange } from '../../runtime/mod.ts';
@@ -27,10 +27,10 @@ const HEADER_BYTES = 40;
 const QUEUE_BYTES = 25;
 const AT = { crc: 0, first: 4, end: 12, queueId: 20, name: 24 };
 
-/** State of log and index that belongs to the queues' extents. */
+/** The state of log and index at the time when the queues' extents were taken. */
 export interface LogExtent {
   readonly start: number;
-  /** -1 if there is none. */
+  /** Log offset of the last record; -1 if there is none. */
   readonly lastRecord: number;
   readonly end: number;
   readonly indexFiles: number;
@@ -57,7 +57,7 @@ export class Extents {
   #noted: ConsumeQueue[] = [];
   /** The queues that changed before the last `take` and may not be recorded yet. */
   #taken: ConsumeQueue[] = [];
-  /** Undefined if unknown. */
+  /** The extent of the log; undefined if it is unknown. */
   log: LogExtent | undefined;
 
   constructor(files: OpenFiles, path: string, queueFileBytes: number) {
@@ -70,7 +70,6 @@ export class Extents {
     return this.#path.slice(0, this.#path.lastIndexOf('/'));
   }
 
-  /** Reads the file. */
   load(): void {
     const { disk } = this.#files;
     if (!disk.exists(this.#path)) return;
@@ -78,7 +77,7 @@ export class Extents {
     const bytes = Buffer.alloc(file.size());
     file.read(bytes, 0);
     if (bytes.length < HEADER_BYTES || !isHeader(bytes)) return;
-    // Written with another file size: ignore it. Unless the queue files were removed, opening them
+    // Ignore extents written for another queue file size. Opening the queue files, if any exist,
     // reports the difference.
     if (bytes.readInt32BE(8) !== this.#queueFileBytes) return;
     this.log = {
@@ -93,7 +92,7 @@ export class Extents {
 
   #loadQueues(bytes: Buffer): void {
     const view = viewOf(bytes);
-    // Queues of one topic mostly follow each other, so its name is decoded once.
+    // The queues of a topic mostly follow each other, so the topic's name is decoded only once.
     let [topic, topicBytes] = ['', bytes.subarray(0, 0)];
     for (let at = HEADER_BYTES; at + QUEUE_BYTES <= bytes.length; at = this.#size) {
       const start = at + QUEUE_BYTES;
@@ -194,7 +193,7 @@ export class Extents {
     file.syncNow();
   }
 
-  /** Records that files of the log or index were removed. Written at once. */
+  /** Records that files of the log or index were removed, and writes that at once. */
   noteRemoved(start: number, indexFiles: number): void {
     const { log } = this;
     if (log === undefined || (log.start === start && log.indexFiles === indexFiles)) return;

@@ -1,24 +1,25 @@
 /**
  * The messages that are appended but not yet confirmed, in log order. It holds all that queues and
- * index will need, so that nothing must be read back from the log. Numbers in typed arrays; no
- * object is created for a message.
+ * index will need, so that nothing must be read back from the log. It uses typed arrays, so no object
+ * is created for a message.
  *
- * Bounded: when it is full, appends get the status `busy` until replicas or the disk catch up. A new
- * master confirms nothing before it has appended to the metadata journal, so two reserves stay free of
- * messages: one for a master that loses its replicas, and one for the time after a start.
+ * The ring is bounded: when it is full, appends get the status `busy` until replicas or the disk catch
+ * up. A new master confirms nothing before it has appended to the metadata journal, so two reserves are
+ * kept for journal records: one for a master that loses its replicas, and one for the time after a
+ * restart.
  */
 import { assert } from '../../runtime/mod.ts';
 
 const ENTRIES_MIN = 1024;
 /** Messages usually have two keys: the unique key and one from the application. */
 const KEYS_MIN = 2048;
-/** Stands for no queue: prepared messages of transactions are indexed but are not in a queue. */
+/** Means "no queue". Prepared messages of transactions are indexed, but are not in a queue. */
 export const NO_QUEUE = -1;
 
 export class PendingRing {
   readonly #entriesMax: number;
   readonly #reserve: number;
-  /** Total counts that never wrap; the array index is the count with the mask applied. */
+  /** Counters that never wrap. The array index is `count & #mask`. */
   #head = 0;
   #tail = 0;
   #mask = ENTRIES_MIN - 1;
@@ -42,10 +43,7 @@ export class PendingRing {
     return this.#tail - this.#head;
   }
 
-  /**
-   * `addedCount`: all messages ever added, except undone ones. `takenCount`: how many of them have left
-   * the ring.
-   */
+  /** Number of messages ever added and not undone. `takenCount` of them have left the ring. */
   get addedCount(): number {
     return this.#tail;
   }
@@ -54,7 +52,7 @@ export class PendingRing {
     return this.#head;
   }
 
-  /** The room for records of the metadata journal, or of another broker's log. */
+  /** The room left for records of the metadata journal, or for records copied from another broker. */
   get room(): number {
     return this.#entriesMax - this.length;
   }
@@ -63,12 +61,12 @@ export class PendingRing {
     return this.room <= 0;
   }
 
-  /** The room for all other records. */
+  /** The room left for all other records. */
   get roomForMessages(): number {
     return this.room - 2 * this.#reserve;
   }
 
-  /** Whether the ring has more than a broker leaves unconfirmed. Only the scan at a start gets so far. */
+  /** Whether the ring is so full that its oldest message must be confirmed. Only recovery gets here. */
   get hasConfirmed(): boolean {
     return this.room <= this.#reserve;
   }
@@ -116,7 +114,7 @@ export class PendingRing {
     }
   }
 
-  /** Whether any message has the key, perhaps without looking at the newest one. */
+  /** Whether any message has the key. If `exceptNewest` is set, the newest message is ignored. */
   hasKey(hash: number, exceptNewest = false): boolean {
     const keys = this.#keys;
     const mask = this.#keyMask;
@@ -126,7 +124,7 @@ export class PendingRing {
     return false;
   }
 
-  /** Where the messages with the key begin in the log, and their queues. */
+  /** The log offsets and queues of the messages that have the key. */
   withKey(hash: number): { readonly start: number; readonly queue: number }[] {
     const found = [];
     let key = this.#keyHead;
@@ -141,7 +139,7 @@ export class PendingRing {
     return found;
   }
 
-  /** Where the messages of the queue with this reference begin in the log. */
+  /** The log offsets of the messages of the queue with this reference. */
   *startsOf(reference: number): Generator<number> {
     for (let entry = this.#head; entry < this.#tail; entry++) {
       const place = entry & this.#mask;
@@ -249,10 +247,7 @@ export class PendingRing {
   }
 }
 
-/**
- * Copies a full ring to an array of twice the size, each item to the index that its count gives
- * there.
- */
+/** Copies a full ring to an array of twice the size, each item to its index under the new mask. */
 function unrolled<A extends Int32Array | Float64Array>(ring: A, head: number): A {
   const size = ring.length;
   const Kind = ring.constructor as new (length: number) => A;

@@ -9,8 +9,8 @@ export const ENTRY_BYTES = 20;
 export const SIZE_AT = 8;
 export const TAGS_AT = 12;
 /**
- * Size field of a filler, an entry without a message. Either the queue does not begin at offset 0,
- * or, if the entry has a log offset, the log has lost the message.
+ * The size field of a filler, which is an entry without a message. Fillers pad a queue that does not
+ * begin at offset 0. A filler that has a log offset stands for a message that the log has lost.
  */
 export const FILLER_SIZE = 0x7fff_ffff;
 
@@ -23,10 +23,7 @@ export class QueueEntries {
   /** Position of the first entry in `view`. */
   position = 0;
   count = 0;
-  /**
-   * Only for queues with batches, whose entries stand for several messages: how many offsets of the
-   * queue each entry takes.
-   */
+  /** Only for queues with batches: the number of messages that each entry stands for. */
   messages: Int32Array = NO_MESSAGES;
 
   logOffset(index: number): number {
@@ -37,7 +34,7 @@ export class QueueEntries {
     return this.view.getInt32(this.position + index * ENTRY_BYTES + SIZE_AT);
   }
 
-  /** The lower 32 bits, which filters compare. */
+  /** The lower 32 bits of the tags code, which filters compare. */
   tagsHash(index: number): number {
     return this.view.getInt32(this.position + index * ENTRY_BYTES + TAGS_AT + 4);
   }
@@ -50,10 +47,7 @@ export class QueueEntries {
     return this.view.getInt32(this.position + index * ENTRY_BYTES + TAGS_AT) >= -1;
   }
 
-  /**
-   * The full tags code. In stores written by RocketMQ it may be an address close to the 64-bit
-   * limit.
-   */
+  /** The full tags code. In RocketMQ's stores it may be an address close to the 64-bit limit. */
   tagsCode(index: number): Int64 {
     return int64Of(this.view.getBigInt64(this.position + index * ENTRY_BYTES + TAGS_AT));
   }

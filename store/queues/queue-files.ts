@@ -1,6 +1,6 @@
 /**
- * The files of a consume queue: a sequence of files of equal size, with the entry of queue offset q
- * at byte 20 q. The rest after the last entry reads as zeros.
+ * The files of a consume queue: a sequence of files of equal size, with the entry of queue offset q at
+ * byte 20 × q. Everything after the last entry reads as zeros.
  */
 
 import type { FileRange, FileWrite } from '../../runtime/mod.ts';
@@ -21,7 +21,7 @@ export interface QueueExtent {
   readonly end: number;
 }
 
-/** How many of the expected files existed. */
+/** Whether all, some or none of the expected files existed. */
 export type FilesState = 'whole' | 'incomplete' | 'missing';
 
 export class QueueFiles {
@@ -74,12 +74,12 @@ export class QueueFiles {
   /** The ranges that `restore` looks at. */
   listRanges(): FileRange[] {
     const segments = this.#segments;
-    // Not at position 0, where the range would stand for the first block.
+    // Start at byte 1, because a range at position 0 would count as the file's first block.
     const files = segments.starts.map((start) => segments.rangeAt(start + 1, 1));
     return [folderRange(segments.folder), ...files];
   }
 
-  /** The block with the entry at `offset`, as far as it is before `end`. */
+  /** The file range of the block that has the entry at `offset`, limited to entries before `end`. */
   blockOf(offset: number, end: number): FileRange {
     const first = offset - ((offset % this.entriesPerFile) % BLOCK_ENTRIES);
     const entries = Math.min(BLOCK_ENTRIES, end - first);
@@ -91,14 +91,14 @@ export class QueueFiles {
     return this.#segments.has(offset * ENTRY_BYTES);
   }
 
-  /** Like `write`, for the background. It may change `entries`. Call `noteWrites` afterwards. */
+  /** Plans a background write of `entries`, and may change them. Call `noteWrites` afterwards. */
   planWrite(entries: Buffer, offset: number): FileWrite {
     const { path, position } = this.#segments.rangeAt(offset * ENTRY_BYTES, entries.length);
     if (this.#memory.log.hasCopies) addChecksums(entries, ENTRY_BYTES, offset);
     return { path, fileBytes: this.#segments.fileBytes, position, bytes: entries };
   }
 
-  /** The entries from `offset` to `end` were written in the background. */
+  /** Notes that the entries from `offset` to `end` were written in the background. */
   noteWrites(offset: number, end: number): void {
     const segments = this.#segments;
     for (let next = offset; next < end; next += this.fitting(next, end - next)) {
@@ -145,10 +145,7 @@ export class QueueFiles {
     this.#noteWritten(offset);
   }
 
-  /**
-   * Creates the first file. If the queue begins with a later message, fillers are written before
-   * it.
-   */
+  /** Creates the first file. If `offset` is not at the file's start, writes fillers before `offset`. */
   begin(offset: number): void {
     this.#segments.add(offset * ENTRY_BYTES);
     const fillers = offset - this.first;
@@ -180,7 +177,7 @@ export class QueueFiles {
 
   /** Makes all entries from `offset` on read as zeros. */
   clearFrom(offset: number): void {
-    // Without an older entry, it is unknown whether the names of the folders are durable.
+    // If no older entry exists, the names of the folders may not be durable yet.
     if (offset === this.first) this.#segments.noteUnsynced();
     const position = offset * ENTRY_BYTES;
     this.#segments.removeFrom(Math.max(position, this.#segments.start + 1));
@@ -197,14 +194,14 @@ export class QueueFiles {
     this.#segments.removeFrom(0);
   }
 
-  /** Whether the entry at `offset` is the first from `logEnd` on, and follows a valid entry. */
+  /** Whether the entry at `offset` is the first at or beyond `logEnd`, and follows a valid entry. */
   #endsAt(offset: number, logEnd: number): boolean {
     const here = this.#memory.scratchRun;
     const isBeyond = (at: number): boolean => {
       this.readOne(at, here);
       return here.count === 1 && here.isMessage(0) && here.logOffset(0) >= logEnd;
     };
-    // Two entries, because one could be damaged.
+    // Check two entries, because one could be damaged.
     if (!isBeyond(offset) || !isBeyond(offset + 1)) return false;
     return offset === this.first || this.#isValid(offset - 1, logEnd);
   }
@@ -225,7 +222,7 @@ export class QueueFiles {
     return here.isFiller(0) || (!isFiller && here.isMessage(0) && here.logOffset(0) < target);
   }
 
-  /** Writes the fillers or removes the file: without fillers the file would begin with a gap. */
+  /** Writes the fillers. If that fails, removes the file, which would otherwise begin with a gap. */
   #fill(fillers: number): void {
     const bytes = Buffer.alloc(fillers * ENTRY_BYTES);
     for (let index = 0; index < fillers; index++) {

@@ -12,10 +12,7 @@ import { foldersIn } from '../files/store-files.ts';
 
 const BATCH = 'BatchCQ';
 
-/**
- * Finds topics with batches by the folders and by the attributes of topics, because a topic without
- * messages has no folder yet.
- */
+/** Finds the topics with batches by their folders, and by attributes for those with no folder yet. */
 export function findBatchTopics(disk: Disk, root: string, folder: string): Set<string> {
   const configured = [...readConfiguredTopics(disk, root, BATCH)]
     .filter(([, { attributes }]) => attributes.get('queue.type') === BATCH)

@@ -11,17 +11,17 @@ import { ENTRY_BYTES, QueueEntries } from './queue-entries.ts';
 import type { QueueWriter } from './queue-writer.ts';
 
 /**
- * Room for 32 entries. With thousands of queues each write opens a file, which takes as long as
- * four sends. Rings of this size share buffers and are not part of the budget.
+ * The smallest ring holds 32 entries. If there are thousands of queues, each write opens a file, which
+ * takes as long as four sends. Rings of this size share buffers and do not count against the budget.
  */
 const RING_BYTES_MIN = 32 * ENTRY_BYTES;
 const SMALL_RINGS_A_BUFFER = 256;
-/** The limit for a busy queue. */
+/** Maximum size of the ring of a busy queue. */
 const RING_BYTES_MAX = 1024 * ENTRY_BYTES;
 /**
- * Limits for the rings that hold entries while the disk is behind. Above the first limit, messages are
- * refused as busy. Above the second, which only copied messages reach, queues write with blocking
- * calls.
+ * Limits for the extra rings, which hold entries while the disk is behind. Above the first limit,
+ * appends get the status `busy`. Above the second limit, which only replicas reach, queues write with
+ * blocking calls.
  */
 const EXTRA_BYTES_BUSY = 32 * 1024 * 1024;
 const EXTRA_BYTES_MAX = 2 * EXTRA_BYTES_BUSY;
@@ -41,7 +41,7 @@ export interface Ring {
   /** Position of the first byte in `buffer`. */
   readonly start: number;
   readonly bytes: number;
-  /** Only in an extra ring: the queue's own ring, which it uses again when its entries are written. */
+  /** Set only in an extra ring: the queue's regular ring, used again once the entries are written. */
   readonly own: Ring | undefined;
 }
 
@@ -54,7 +54,7 @@ export class QueueMemory {
   readonly scratchView: DataView = viewOf(this.scratch);
   readonly scratchRun = new QueueEntries();
   readonly pages = new EntryCache();
-  /** Paths of files with bytes that a power failure would lose. */
+  /** Paths of the files with changes that are not synced yet. */
   readonly unsynced = new Set<string>();
   readonly writer: QueueWriter;
   readonly cold: ColdFiles;

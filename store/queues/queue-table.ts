@@ -9,7 +9,7 @@ import type { PendingRing } from './pending-ring.ts';
 
 interface Released {
   readonly reference: number;
-  /** Messages added to the pending ring after this count do not belong to the queue. */
+  /** The ring's `addedCount` at the removal. Messages added later do not belong to the queue. */
   readonly atCount: number;
 }
 
@@ -36,7 +36,7 @@ export class QueueTable {
     return queue;
   }
 
-  /** The pending messages of a removed queue go to the queue that replaces it. */
+  /** Moves the pending messages of a removed queue to the queue that replaces it. */
   redirect(from: ConsumeQueue, to: ConsumeQueue): void {
     this.#pending.redirect(from.reference, to.reference);
   }

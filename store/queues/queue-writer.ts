@@ -1,9 +1,9 @@
 /**
- * Writes the new entries of queues in the background, for many queues at once and in the order of
- * their requests. A queue keeps its entries in memory until they are written.
+ * Writes the new entries of queues in the background, for many queues at once and in the order of their
+ * requests. A queue keeps its entries in memory until they are written.
  *
- * Invariant: one batch runs at a time. A queue in it must call `interrupt` before it changes its
- * files in any other way.
+ * Invariant: one batch runs at a time. A queue in the running batch must call `interrupt` before it
+ * changes its files in any other way.
  */
 import {
   type BackgroundDisk,
@@ -15,12 +15,13 @@ import {
 } from '../../runtime/mod.ts';
 
 export const BATCH_QUEUES = 256;
-/** Time for more requests to join a batch. */
+/** How long to wait for more requests to join a batch. */
 const GATHER_MS = 20;
 const RETRY_DELAY_MS = 1000;
 /**
- * A queue that was written this recently has its file in the system's cache. A few such queues are
- * written directly, which takes a tenth of the CPU time.
+ * A queue that was written within this time has its file in the system's cache. Up to
+ * `CACHED_QUEUES_MAX` of these queues are written with blocking calls, which takes a tenth of the CPU
+ * time.
  */
 const CACHED_MS = 1000;
 const CACHED_QUEUES_MAX = 120;
@@ -28,7 +29,7 @@ const CACHED_QUEUES_MAX = 120;
 export interface WrittenQueue {
   /** Whether the queue waits for a batch. Only the writer changes this field. */
   isRequested: boolean;
-  /** Whether its unwritten entries all belong into the file that was written last. */
+  /** Whether all unwritten entries of the queue go into the file that was written last. */
   readonly staysInFile: boolean;
   /** Adds the writes for all unwritten entries. */
   planWrites(writes: FileWrite[]): void;
@@ -55,7 +56,7 @@ export class QueueWriter {
   #waiting: WrittenQueue[] = [];
   #batch: Batch | undefined;
   #timer: Timer | undefined;
-  /** When each of a few queues was written last. */
+  /** The time of the last write, for up to `CACHED_QUEUES_MAX` queues. */
   readonly #cached = new Map<WrittenQueue, number>();
   /** Undefined before `start` and after `stop`. */
   #onFailure: ((error: DiskError) => void) | undefined;
@@ -75,7 +76,7 @@ export class QueueWriter {
     return this.requestedCount - this.backlog;
   }
 
-  /** Until this call, `request` writes at once: recovery does not return to the event loop. */
+  /** Starts background writing. Before, `request` writes at once, as recovery blocks the event loop. */
   start(onFailure: (error: DiskError) => void): void {
     this.#onFailure = onFailure;
   }
@@ -97,7 +98,7 @@ export class QueueWriter {
     }
   }
 
-  /** Ends the running batch, and blocks meanwhile. Its remaining queues wait for the next one. */
+  /** Stops the running batch with a blocking call. Its unwritten queues wait for the next batch. */
   interrupt(): void {
     if (this.#batch !== undefined) this.#end(this.#batch.running.stop());
   }
@@ -142,7 +143,7 @@ export class QueueWriter {
     this.#batch = { queues, ends, running };
   };
 
-  /** `count` writes of the batch are complete. */
+  /** Ends the batch, of which the first `count` writes are complete. */
   #end(count: number): void {
     const { queues, ends } = this.#batch as Batch;
     this.#batch = undefined;
@@ -162,7 +163,7 @@ export class QueueWriter {
     this.#cached.set(queue, this.#parts.clock.monotonicMs());
   }
 
-  /** The first queue may have a new file that it does not know, so it is written at once. */
+  /** Requests the queues again. Writes the first at once, as it may have a new file that it missed. */
   #repeat(queues: WrittenQueue[]): void {
     for (const queue of queues) queue.isRequested = true;
     this.#waiting = queues.concat(this.#waiting);

@@ -41,7 +41,7 @@ export interface QueuesOptions {
 export interface QueuesDeps extends SegmentsDeps {
   readonly log: Log;
   readonly extents: Extents;
-  /** Removes files of queues with batches, which may be on another disk than the others. */
+  /** Removes the files of batch queues, which may be on another disk than the other queues. */
   readonly batchRemover: FileRemover;
 }
 
@@ -58,14 +58,14 @@ export class Queues implements Unchecked {
   readonly #doubts = new Map<string, Doubt>();
   /** The paths of the topics' folders. Kept in memory, because each checkpoint needs their number. */
   readonly #topicFolders = new Set<string>();
-  /** The folders that existed at the start. In newer folders, all queues are open. */
+  /** The topic folders that existed at startup. The queues in newer folders are all open already. */
   readonly #oldFolders: Set<string>;
   readonly #unitPage = new UnitPage();
   /** Called with missing entries of a queue, which must be rebuilt from the log. */
   onDamage: DamageListener = () => undefined;
-  /** Set after a crash: queues that are opened keep only the entries that point below this offset. */
+  /** Set after a crash. Queues that are opened keep only the entries that point below this offset. */
   trustedEnd: number | undefined = undefined;
-  /** Whether the log was scanned, so that each queue must have the entries that `extents` names. */
+  /** Whether the log has been scanned. From then on, each queue must match its extent. */
   isRecovered = false;
   /** The first offset of the log. */
   logMin = 0;
@@ -91,7 +91,6 @@ export class Queues implements Unchecked {
     this.#names = new Set(names.filter((name) => !isLightName(name)));
   }
 
-  /** Whether the topic's queues hold batches. */
   hasBatches(topic: string): boolean {
     return this.#batchTopics.has(topic);
   }
@@ -106,7 +105,6 @@ export class Queues implements Unchecked {
     return this.#topicFolders.size;
   }
 
-  /** The handle of a topic. */
   topic(name: string): StoredTopic {
     let topic = this.#topics.get(name);
     if (topic === undefined) {
@@ -118,8 +116,8 @@ export class Queues implements Unchecked {
   }
 
   /**
-   * The topic's queues hold batches from now on. If it has other queues already, they are rebuilt
-   * from the log: a replica gets a new topic's messages before its settings.
+   * Switches the topic to batch queues. Existing simple queues are rebuilt from the log. They can exist
+   * because a replica gets a new topic's messages before its settings.
    */
   useBatches(name: string): void {
     if (this.#doubts.get(name) === 'settings') this.#doubts.delete(name);
@@ -127,9 +125,10 @@ export class Queues implements Unchecked {
   }
 
   /**
-   * A replica keeps the queues of a deleted topic if they already have messages of its successor. They
-   * become simple queues when the replica has seen both the deletion and settings without batches, in
-   * any order. Settings alone may be the defaults for a topic whose own settings were lost.
+   * Notes one sign that the topic should have simple queues. A replica keeps the batch queues of a
+   * deleted topic if they already have messages of a new topic with that name. They become simple
+   * queues once the replica has seen both the deletion and settings without batches, in any order.
+   * Settings alone are not enough: they may be the defaults for a topic whose own settings were lost.
    */
   doubtBatches(name: string, doubt: Doubt): void {
     if (!this.hasBatches(name)) return;
@@ -141,7 +140,7 @@ export class Queues implements Unchecked {
     const former = this.#names.has(name) ? this.queuesOf(name) : [];
     // Read before the removal, which resets the next offset.
     const ends = former.map((old) => ({ old, end: old.maxOffset, next: old.nextOffset }));
-    // The extents stay: after a crash before the repair, they show that entries are missing.
+    // Keep the extents. After a crash before the repair, they show that entries are missing.
     for (const old of former) this.#deps.extents.note(old);
     this.remove(name);
     if (hasBatches) this.#batchTopics.add(name);
@@ -158,13 +157,13 @@ export class Queues implements Unchecked {
     if (hasBatches && ends.some(({ next }) => next > 0)) this.#saveKind(name);
   }
 
-  /** The next start knows the kind by the folder, even if the repair has written nothing yet. */
+  /** Creates the topic's folder, which tells the next start the kind of its queues. */
   #saveKind(name: string): void {
     try {
       makeDurableFolder(this.#deps.files.disk, this.#folderOf(name));
       this.#topicFolders.add(this.#folderOf(name));
     } catch (error) {
-      // The first write makes the folder too.
+      // Ignore the error, because the first write creates the folder too.
       requireDiskError(error);
     }
   }
@@ -185,7 +184,6 @@ export class Queues implements Unchecked {
     return new Set([...ids, ...extents.queuesOf(name)]);
   }
 
-  /** All queues of all topics. */
   *all(): Generator<ConsumeQueue> {
     for (const { topic, queueId } of this.places()) yield topic.queue(queueId);
   }
@@ -226,15 +224,14 @@ export class Queues implements Unchecked {
   }
 
   /**
-   * Opens the queues of topics whose folder is missing, which starts their repair. Otherwise nobody
-   * might ever look them up.
+   * Opens the queues of topics whose folder is missing, so that their repair starts without a reader.
    */
   openMissing(): void {
     const there = new Set(this.#folders());
     for (const name of this.#deps.extents.topics()) if (!there.has(name)) this.queuesOf(name);
   }
 
-  /** Opens the queues of one topic of each kind. Opening their files shows wrong settings. */
+  /** Opens the queues of one topic of each kind, so that wrong settings are detected early. */
   openFirst(): void {
     for (const hasBatches of [false, true]) {
       const names = [...this.#names].filter((name) => this.hasBatches(name) === hasBatches);
@@ -261,8 +258,8 @@ export class Queues implements Unchecked {
   }
 
   /**
-   * Removes folders that earlier versions created for topics with batches among the other queues,
-   * because RocketMQ does not start with them. Returns whether there were any.
+   * Removes the folders that earlier versions created for batch topics under `consumequeue/`, because
+   * RocketMQ does not start with them. Returns whether there were any.
    */
   removeMisplaced(): boolean {
     const { folder } = this.#options;
@@ -280,7 +277,7 @@ export class Queues implements Unchecked {
     for (const queueId of ids) yield { topic, queueId };
   }
 
-  /** The topic's folder and, for each queue that is not open, its folder and both its ends. */
+  /** The ranges to load: the topic's folder, and the folder and both ends of each unopened queue. */
   #rangesOf(name: string): FileRange[] {
     const { extents } = this.#deps;
     const ranges = [folderRange(this.#folderOf(name))];
@@ -332,7 +329,7 @@ export class Queues implements Unchecked {
     });
   };
 
-  /** Ends an attempt of `ColdFiles` unless the names in the topic's folder, or one `below` it, are loaded. */
+  /** Ends a `ColdFiles` attempt unless the listing of the topic's folder (or `below` it) is loaded. */
   #requireFolder(name: string, below = ''): void {
     const { cold } = this.#memory;
     const folder = this.#folderOf(name);
@@ -344,7 +341,7 @@ export class Queues implements Unchecked {
     return new SimpleQueue(identity, files, this.#memory, this.#onDamagedStart);
   }
 
-  /** Recovery may still replace the entries. */
+  /** Ignores damage until recovery has ended, because recovery may still replace the entries. */
   readonly #onDamagedStart: DamageListener = (...damage) => {
     if (this.isRecovered) this.onDamage(...damage);
   };
@@ -378,7 +375,8 @@ export class Queues implements Unchecked {
       this.trustedEnd === undefined
         ? queue.load(this.logMin, extent)
         : queue.recover(this.logMin, this.trustedEnd, extent);
-    // Without a checksum, a later entry may look older than the checkpoint. The scan adds it again.
+    // Cut delay queues at their extent: without a checksum, a later entry may look older than the
+    // checkpoint. The scan adds the later entries again.
     if (queue.topic.isDelayTopic && extent !== undefined && extents.log?.end === this.trustedEnd) {
       queue.cutTo(extent.end);
     }

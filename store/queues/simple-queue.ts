@@ -1,12 +1,11 @@
 /**
- * The usual queue, RocketMQ's SimpleCQ: one entry of 20 bytes for each message, in files of equal
- * size.
+ * The usual queue, RocketMQ's SimpleCQ: one entry of 20 bytes for each message, in files of equal size.
  *
- * The newest entries are kept in memory and written to the files later, many at once. Entries lost
- * in a crash are rebuilt from the commit log.
+ * The newest entries are kept in memory and written to the files later, many at once. Entries lost in a
+ * crash are rebuilt from the commit log.
  *
- * Invariant: the entry of queue offset q is at byte 20 q, entries exist only for confirmed
- * messages, and `first in memory ≤ written ≤ maxOffset ≤ nextOffset`.
+ * Invariant: the entry of queue offset q is at byte 20 × q, entries exist only for confirmed messages,
+ * and `first in memory ≤ written ≤ maxOffset ≤ nextOffset`.
  */
 
 import { writeViewLong } from '../../protocol/mod.ts';
@@ -27,10 +26,10 @@ const BUSY_MS = 1000;
  * get messages in turn would all be written at the same moment.
  */
 const STAGGER_ENTRIES = 24;
-/** A write is requested when this share of the ring is unwritten. The rest fills meanwhile. */
+/** A write is requested when this share of the ring is unwritten. The rest takes new entries. */
 const WRITE_SHARE = 7 / 8;
 
-/** The owner of a queue that was opened without a look at its files. */
+/** The owner of a queue that was opened without checking its files. */
 export interface Unchecked {
   readonly logMin: number;
   onChecked(queue: SimpleQueue, state: FilesState): void;
@@ -50,7 +49,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
   #written = 0;
   /** The end of the entries that are being written in the background; -1 if there are none. */
   #writing = -1;
-  /** Set only until the files are checked. */
+  /** Set while the files have not been checked yet. */
   #unchecked: Unchecked | undefined;
   #max = 0;
   #min = 0;
@@ -166,7 +165,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     this.#onWritten();
   }
 
-  /** Like `load`, but the files are checked only when they are first read or changed here. */
+  /** Like `load`, but checks the files only when they are first read or changed. */
   assume(extent: QueueExtent, owner: Unchecked): void {
     this.#files.assume(extent);
     this.#setEnd(extent.end);
@@ -227,7 +226,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     this.nextOffset = offset;
   }
 
-  /** Until they are repaired, the missing entries read as zeros. */
+  /** The missing entries read as zeros until they are repaired. */
   leaveHole(end: number): void {
     this.checkFiles();
     this.writeOut();
@@ -287,7 +286,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
   correctMin(logMin: number): void {
     this.checkFiles();
     let low = Math.max(this.#min, this.firstEntry);
-    // Usually there is nothing to move.
+    // Check the first entry before searching, because usually nothing has expired.
     let high = low < this.#max && this.isGone(low, logMin) ? this.#max : low;
     while (low < high) {
       const middle = low + Math.floor((high - low) / 2);
@@ -295,7 +294,8 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       else high = middle;
     }
     this.#min = Math.min(low, this.#max);
-    // The scan of the log never reaches the entry of an expired message, and perhaps no reader does.
+    // Report damage here, as the log scan never reaches an expired message's entry, and readers may
+    // not.
     const mayBeTooLow = logMin > 0 && low < this.#max && this.damagedFrom >= this.damagedEnd;
     if (mayBeTooLow && this.logOffsetOf(low) < logMin) this.#onDamage(this, low, low + 1);
   }
@@ -311,7 +311,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       const last = this.firstEntry + this.#files.entriesPerFile - 1;
       this.entries(last, 1, run);
       if (last >= this.#written || run.count === 0 || run.logOffset(0) >= logMin) break;
-      // If that entry may be damaged, the end of the next file decides.
+      // If the file's last entry may be damaged, the last entry of the next file decides.
       const later = Math.min(last + this.#files.entriesPerFile, this.#max - 1);
       if (!this.isSurelyGone(last, logMin) && !this.isGone(later, logMin)) break;
       this.#files.removeFirst();
@@ -337,7 +337,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     if (this.#writing >= 0) this.#memory.writer.interrupt();
   }
 
-  /** Enlarges the ring of a busy queue while memory lasts; otherwise requests a write of its entries. */
+  /** Enlarges the ring of a busy queue if the budget allows. Otherwise requests a write. */
   #makeRoom(storeMs: number): void {
     const memory = this.#memory;
     if (this.#ring === NO_RING) {
@@ -366,7 +366,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     return this.#written + this.#ringEntries * WRITE_SHARE;
   }
 
-  /** Leaves an extra ring if it can, and sets the next call of `#makeRoom`. */
+  /** Returns from an extra ring to the regular ring if possible, and schedules `#makeRoom`. */
   #onWritten(): void {
     const { own } = this.#ring;
     const fits = own !== undefined && (this.#max - this.#written) * ENTRY_BYTES < own.bytes;

@@ -15,24 +15,21 @@ import type { ConsumeQueue, QueueTopic, TopicCleanup } from './consume-queue.ts'
 export class StoredTopic implements QueueTopic {
   readonly name: string;
   readonly nameBytes: Buffer;
-  /**
-   * Java's hash of `name#`, the first part of an index key. The hash of the full key is computed
-   * from it.
-   */
+  /** Java's hash of `name#`, the prefix of an index key. The full key's hash continues from it. */
   readonly keyHashSeed: number;
   readonly isDelayTopic: boolean;
   /** Whether the topic holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
   readonly hasBatches: boolean;
-  /** Whether its messages go to the light queues that they name. */
+  /** Whether the topic's messages also go to the light queues that they name. */
   readonly feedsLightQueues: boolean;
   readonly isLightJournal: boolean;
   readonly #openQueue: (topic: StoredTopic, queueId: number) => ConsumeQueue;
-  /** By queue id; may have holes. */
+  /** The open queues, indexed by queue id. The array may have holes. */
   readonly #queues: ConsumeQueue[] = [];
-  /** Set when the topic is removed: drop the handle then. */
+  /** Set when the topic is removed. The handle must not be used afterwards. */
   isRemoved = false;
-  /** Set by the broker while the topic's queues wait for a change: no message may be added. */
+  /** Set by the broker while a change of the topic's queues is pending. No message may be added. */
   isClosed = false;
   /** Whether the topic's records are stored even when the disk is too full for messages. */
   usesReserve: boolean;

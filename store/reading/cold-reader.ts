@@ -1,8 +1,9 @@
 /**
  * Loads what a consumer is about to read, in the background: the entries of its queue, the messages
- * that its filter examines, and those that it gets.
+ * that its filter examines, and the messages that it receives.
  *
- * Each method named `loads…` returns false if the read can go on at once; otherwise it calls `done` when it can.
+ * Each method named `loads…` returns false if the read can go on at once; otherwise it calls `done`
+ * after the load.
  */
 import { type Clock, DiskError, type FileRange } from '../../runtime/mod.ts';
 import { type ColdFiles, LOADING, type LoadingReader } from '../files/cold-files.ts';
@@ -21,11 +22,11 @@ import { findTier } from './tiered-read.ts';
 
 /** A filter examines the messages in at most this many cold parts of the log for one answer. */
 const FILTERED_PARTS_MAX = 32;
-/** Messages that are further apart on average are loaded one by one, if they may still be cached. */
+/** Messages further apart than this on average are loaded one by one, if they may still be cached. */
 const SPARSE_BYTES = 64 * 1024;
 /** A reader that has to wait gets up to this many messages with one load. */
 const MESSAGES_AHEAD = 128;
-/** Most records are smaller. */
+/** Most records are smaller than this. */
 const USUAL_RECORD_BYTES = 4096;
 
 type Read = (query: QueueQuery, result: QueueRead) => void;
@@ -68,9 +69,9 @@ export class ColdReader {
   }
 
   /**
-   * For a reader that begins anew after `done`, perhaps at another offset. If this returns false,
-   * `result` is filled, and `copy` needs no disk. Until `done`, `result` may be overwritten between
-   * turns.
+   * For a reader that starts over after `done`, perhaps at another offset. If this returns false,
+   * `result` is filled, and `copy` needs no disk. Until `done` is called, `result` may be overwritten
+   * between turns.
    */
   loadsOrReads(asked: QueueQuery, result: QueueRead, done: () => void): boolean {
     const query = Object.assign(new QueueQuery(), asked);
@@ -87,12 +88,12 @@ export class ColdReader {
     return result.status === 'OFFSET_FOUND_NULL' && this.#loadsTier(queue, offset, done);
   }
 
-  /** See `ColdFiles`. The next two methods are for the reads of the returned reader. */
+  /** See `ColdFiles.openReader`. Call the next two methods inside the returned reader's reads. */
   openReader(done: () => void): LoadingReader {
     return this.#parts.cold.openReader(done);
   }
 
-  /** Ends the attempt unless some messages from `offset` on are loaded. Returns their number. */
+  /** Ends the attempt unless the next messages from `offset` on are loaded. Returns their number. */
   requireMessages(queue: ConsumeQueue, offset: number, count = MESSAGES_AHEAD): number {
     const listed = this.#listNext(queue, offset, count);
     this.#requireSpans(this.#examined);
@@ -116,7 +117,7 @@ export class ColdReader {
     return this.#parts.cold.delays(() => this.#readEntries(queue, offset, entries), done);
   }
 
-  /** For a filter that reads messages. Lowers `query.entriesMax` to what is loaded. */
+  /** Loads the messages that a filter will read. Lowers `query.entriesMax` to the loaded messages. */
   loadsExamined(query: QueueQuery, done: () => void): boolean {
     const { queue, offset } = query;
     if (queue === undefined || queue.topic.hasBatches || offset < queue.minOffset) return false;
@@ -140,7 +141,7 @@ export class ColdReader {
     return isCold && this.#loadsSpans(read, done);
   }
 
-  /** For a reader in the background, which must not disturb the reading ahead for consumers. */
+  /** Loads messages for a background reader, without disturbing the read-ahead for consumers. */
   loadsRange(
     queue: ConsumeQueue,
     { from, count, withRecords }: { from: number; count: number; withRecords: boolean },
@@ -164,7 +165,7 @@ export class ColdReader {
     return cold.delays(read, () => loadsRecords() || done()) || loadsRecords();
   }
 
-  /** Makes no more calls of `done`. */
+  /** After this call, no `done` callback is called. */
   stop(): void {
     this.#readAhead.stop();
     this.#scan.stop();
@@ -192,7 +193,7 @@ export class ColdReader {
       : this.#loadsStart(queue, offset, done);
   }
 
-  /** A queue with a `cleanup` may have to search its start, or have its messages in its own files. */
+  /** Loads what a queue with a `cleanup` needs: the search for its start, or its separate files. */
   #loadsStart(queue: ConsumeQueue, offset: number, done: () => void): boolean {
     const { cold, log } = this.#parts;
     const read = (): void => {
@@ -206,7 +207,7 @@ export class ColdReader {
     return cold.delays(read, () => loadsTier() || done()) || loadsTier();
   }
 
-  /** The reader meets an error of the disk in its own read. */
+  /** Loads from tiered storage. Ignores disk errors, which the reader gets again in its own read. */
   #loadsTier(queue: ConsumeQueue, offset: number, done: () => void): boolean {
     try {
       const tier = queue.isRemoved ? undefined : findTier(queue, offset, this.#parts.log.minOffset);
@@ -230,8 +231,8 @@ export class ColdReader {
   }
 
   /**
-   * Like `#requireSpans`. But messages that are close to each other get the whole blocks of the cache,
-   * which also starts the prefetcher.
+   * Like `#requireSpans`, but loads whole cache blocks if the messages are close to each other. That
+   * also starts the prefetcher.
    */
   #requireForCopy(read: QueueRead): boolean {
     const { cold, coldLog, log } = this.#parts;
@@ -272,7 +273,7 @@ export class ColdReader {
       if (run.count === 0) break;
       for (let index = 0; index < run.count; index++) {
         const start = run.logOffset(index);
-        // A damaged entry may name any size.
+        // A damaged entry may have any size.
         if (!run.isMessage(index) || start + run.size(index) > coldEnd) return end;
         if (start >= partEnd && ++parts > FILTERED_PARTS_MAX) return next + index;
         partEnd = start - (start % PART_BYTES) + PART_BYTES;
@@ -295,7 +296,7 @@ export class ColdReader {
   }
 }
 
-/** The whole blocks that have these bytes. A file may end within a block. */
+/** The whole blocks that contain these bytes. A file may end within a block. */
 function listBlocks(segments: Segments, start: number, end: number): FileRange[] {
   const ranges: FileRange[] = [];
   const blocksEnd = Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES;

@@ -38,7 +38,7 @@ export class FirstStoreTime {
     return logOffset <= log.minOffset ? timeMs : undefined;
   }
 
-  /** Blocks once after a file of the log was removed. */
+  /** Returns the exact time. The first call after a log file was removed blocks. */
   findExact(): number | undefined {
     const { coldLog, log } = this.#parts;
     const isSame = this.#found.logOffset === log.minOffset && log.minOffset < log.writtenEnd;

@@ -19,7 +19,7 @@ export class KeySearch {
     this.#dispatch = parts.dispatch;
   }
 
-  /** False if the store was opened without an index: nothing is found then. */
+  /** False if the store was opened without an index. Searches then find nothing. */
   get isOn(): boolean {
     return this.#index !== undefined;
   }
@@ -44,7 +44,7 @@ export class KeySearch {
     return [...indexed, ...waiting].slice(-hitsMax).map(logOffset);
   }
 
-  /** Whether messages before the newest one may have the key. */
+  /** Whether any message other than the newest may have the key. */
   hasOlder(hash: number, beginMs: number): boolean {
     const endMs = Number.MAX_SAFE_INTEGER;
     return (

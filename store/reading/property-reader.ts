@@ -14,9 +14,9 @@ import type { CommitLog } from '../log/commit-log.ts';
 import { bodyAt, isRecordAt, TOPIC_BYTES_MAX } from '../log/record-layout.ts';
 import type { RecordCheck } from './span-reader.ts';
 
-/** The fields before the body, with IPv6 hosts. */
+/** Size of the fields before the body, if both hosts are IPv6. */
 const HEAD_BYTES_MAX = 112;
-/** What follows the body: the topic and the properties, each after its length. */
+/** Size of what follows the body: the topic and the properties, each after its length. */
 const TAIL_BYTES_MAX = 2 + TOPIC_BYTES_MAX + 2 + PROPERTIES_BYTES_MAX;
 const TAIL_BYTES_MIN = 1 + 2;
 
@@ -55,7 +55,7 @@ export class PropertyReader {
     return this.#read(buffer, at + bodyEnd, at + size, view.getInt32(at + RECORD.magic));
   }
 
-  /** Applies a filter to a message that is not in the log: `find` gives the filter these properties. */
+  /** Applies a filter to a message that is not in the log. Meanwhile `find` returns `properties`. */
   showing(
     properties: PropertyLookup,
     accepts: (logOffset: number, size: number, offset: number) => boolean,
@@ -97,7 +97,7 @@ export class PropertyReader {
   }
 }
 
-/** Where the body of the record at `at` ends, counted from there; -1 if the record is damaged. */
+/** The end of the body, relative to the record's start `at`; -1 if the record is damaged. */
 function bodyEndOf(view: DataView, at: number, logOffset: number, size: number): number {
   if (!isRecordAt(view, at, logOffset) || view.getInt32(at + RECORD.size) !== size) return -1;
   const bodyStart = bodyAt(view.getInt32(at + RECORD.sysFlag));

@@ -15,9 +15,9 @@ import { UNIT_BYTES } from '../queues/batch-unit.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
 
-/** Spans are lent if their average length is at least this. */
+/** Spans are sent without a copy if their average length is at least this. */
 const LENT_BYTES_MIN = 16_384;
-/** With larger answers, a connection's output would outgrow what it keeps between turns. */
+/** Largest answer that is copied to the output. More would outgrow the buffer a connection keeps. */
 const COPIED_BYTES_MAX = 65_536;
 
 export type ReadStatus =
@@ -36,7 +36,7 @@ export interface ReadLimits extends MemoryLimit {
   readonly messagesInMemory: number;
   readonly bytesOnDisk: number;
   readonly messagesOnDisk: number;
-  /** Bytes of queue entries that a filtered read examines. */
+  /** Maximum size of the queue entries that a filtered read examines. */
   readonly filterBytes: number;
 }
 
@@ -59,14 +59,11 @@ export class QueueQuery {
 interface MessageFilter {
   /** `offset` is the message's offset in its queue; for a batch, one of the batch's offsets. */
   (logOffset: number, size: number, offset: number): boolean;
-  /** Called between two messages. Returns true once when the filter has done enough work for one read. */
+  /** Called between messages. Returns true, once, when the filter has done enough work for one read. */
   readonly endsRead?: () => boolean;
 }
 
-/**
- * What to send; one object can be reused for all reads. Spans are ranges of the log; adjacent ones
- * are joined.
- */
+/** The result of a read, as spans (ranges of the log). Adjacent spans are joined. It is reusable. */
 export class QueueRead {
   status: ReadStatus = 'NO_MESSAGE_IN_QUEUE';
   topic: Buffer | undefined = undefined;
@@ -81,9 +78,9 @@ export class QueueRead {
   spans = 0;
   readonly starts: number[] = [];
   readonly lengths: number[] = [];
-  /** The consumer is so far behind that it should rather read from a replica. */
+  /** Whether the consumer is so far behind that it should read from a replica instead. */
   isFarBehind = false;
-  /** Only the spans were loaded from the disk, so a copy must not read whole blocks. */
+  /** Whether only the spans were loaded from the disk. If so, a copy must not read whole blocks. */
   isCold = false;
   /**
    * The messages themselves, if they are not from the log. The read has no spans then. They may be
@@ -97,7 +94,6 @@ export class QueueRead {
     return this.bytes <= COPIED_BYTES_MAX ? 'copy' : 'lendCopy';
   }
 
-  /** Forgets all spans. */
   clear(): void {
     this.messages = 0;
     this.bytes = 0;
@@ -225,10 +221,7 @@ export class QueueReader {
     result.isFarBehind = this.#lastLogOffset < this.#memoryFrom;
   }
 
-  /**
-   * Adds matching entries to the answer. Returns true if the answer is full or the next entry is
-   * damaged.
-   */
+  /** Adds matching entries to the answer. Returns true if it is full or the next entry is damaged. */
   #takeRun(query: QueueQuery, { min, max }: LogBounds, result: QueueRead): boolean {
     const run = this.#run;
     for (let index = 0; index < run.count; index++) {

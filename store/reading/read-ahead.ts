@@ -1,10 +1,10 @@
 /**
- * Reads data for consumers that are far behind from the disk in the background, while others are
- * served. Afterwards the kernel has it in its page cache, and a read takes microseconds.
+ * Reads data for consumers that are far behind from the disk in the background, while other consumers
+ * are served. Afterwards the kernel has it in its page cache, and a read takes microseconds.
  *
- * It remembers the parts that were read last. When a consumer goes from one part to the next, the
- * parts after that are read ahead. Bounds: `RUNNING_MAX` reads at a time, because syncs need
- * threads too, and `KNOWN_MAX` remembered parts.
+ * It remembers the parts that were read last. When a consumer goes from one part to the next, the parts
+ * after that are read ahead. Bounds: `RUNNING_MAX` reads at a time, because syncs need threads too, and
+ * `KNOWN_MAX` remembered parts.
  */
 import type { ColdFiles } from '../files/cold-files.ts';
 import type { OpenFiles } from '../files/open-files.ts';
@@ -34,7 +34,7 @@ export class ReadAhead {
   readonly #segments: Segments;
   readonly #files: OpenFiles;
   readonly #cold: Pick<ColdFiles, 'loads'>;
-  /** Whether to read more than what consumers ask for. */
+  /** Whether to read more than consumers ask for. */
   readonly #isAhead: () => boolean;
   /** The known parts by number, least recently requested first. */
   readonly #parts = new Map<number, Part>();
@@ -57,10 +57,7 @@ export class ReadAhead {
     this.#isAhead = isAhead;
   }
 
-  /**
-   * Returns false if all parts of `read` were read recently. Otherwise calls `done` when they have
-   * been read.
-   */
+  /** Returns false if all parts of `read` were read recently. Otherwise reads them and calls `done`. */
   begin({ spans, starts, lengths }: QueueRead, done: () => void): boolean {
     const reader: Reader = { missing: 0, isWaiting: false, done };
     let last = -1;
@@ -77,7 +74,7 @@ export class ReadAhead {
     return reader.isWaiting;
   }
 
-  /** Makes no more calls of `done`. */
+  /** After this call, no `done` callback is called. */
   stop(): void {
     this.#isStopped = true;
   }

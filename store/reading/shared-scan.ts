@@ -1,16 +1,16 @@
 /**
  * Keeps consumers of a backlog close together, so that one `LogPrefetcher` serves them all.
  *
- * The messages of their queues alternate in the log. Consumers that drift apart each read all of it
- * again, which slows down every one of them. So the leader waits before it enters the next part
- * while others still read the oldest one. It also waits for a part that is being loaded.
+ * The messages of their queues alternate in the log. If consumers drift apart, each of them reads the
+ * whole log again, which slows all of them down. So the leading reader waits before it enters the next
+ * part while other readers are still in the oldest part. It also waits for a part that is being loaded.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { type LogPrefetcher, PARTS_BEHIND, partOf } from '../log/log-prefetcher.ts';
 
 /** A follower that pauses longer than this between two reads is not waited for. */
 const PAUSE_MS_MAX = 2;
-/** The leader waits at most this long for each part, so it still passes 250 MiB of log a second. */
+/** The leader waits at most this long for each part, so it can still read 250 MiB of log a second. */
 export const HOLD_MS_MAX = 8;
 /** Readers that are further behind than this many parts cannot catch up. */
 const DISTANCE_MAX = 32;
@@ -27,7 +27,7 @@ export class SharedScan {
   #waiters: Waiter[] = [];
   #timer: Timer | undefined;
   #followerMs = Number.NEGATIVE_INFINITY;
-  /** The head at which the leader was last held, and since when. */
+  /** The part at which the leading reader last had to wait, and since when. */
   #heldHead = -1;
   #heldSinceMs = 0;
 
@@ -50,7 +50,7 @@ export class SharedScan {
     return true;
   }
 
-  /** Makes no more calls of `done`. */
+  /** After this call, no `done` callback is called. */
   stop(): void {
     this.#timer?.cancel();
     this.#waiters = [];

@@ -14,7 +14,7 @@ import { isRecordAt } from '../log/record-layout.ts';
 import { ZeroCopyBytes } from '../log/zero-copy.ts';
 import type { QueueRead } from './queue-reader.ts';
 
-/** Finds damaged records and has them repaired: `repair/log-repair.ts`. */
+/** Finds damaged records and requests their repair. See `repair/log-repair.ts`. */
 export interface RecordCheck {
   shouldVerifyPull(offset: number): boolean;
   verify(records: Buffer, offset: number, topic?: Buffer): boolean;
@@ -86,7 +86,7 @@ export class SpanReader {
     return !mustCheck || isIntact(read, lent, this.#repair);
   }
 
-  /** Throws the error of a read, unless a span waits for its repair. */
+  /** Rethrows the error of a read, unless one of the spans is being repaired. */
   #requireRepair(error: unknown, { lengths, spans, starts }: QueueRead): void {
     requireDiskError(error);
     const waits = (start: number, span: number): boolean =>

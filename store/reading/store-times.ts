@@ -6,7 +6,7 @@ import type { FirstStoreTime } from './first-store-time.ts';
 import { findTier } from './tiered-read.ts';
 import { type Boundary, offsetByTime, timeAt } from './time-search.ts';
 
-/** Shorter than the time that tools wait for an answer. */
+/** Maximum wait for tiered storage. It is shorter than the time that tools wait for an answer. */
 const TIER_WAIT_MS = 1500;
 
 export interface StoreTimesParts {
@@ -20,7 +20,7 @@ export interface StoreTimesParts {
 
 export class StoreTimes {
   readonly #parts: StoreTimesParts;
-  /** While `whenFound` runs a read: the searches of the tier that the read has needed. */
+  /** Set while `whenFound` runs a read: the searches in tiered storage that the read has started. */
   #searches: Promise<void>[] | undefined;
   #isStopped = false;
 
@@ -28,7 +28,7 @@ export class StoreTimes {
     this.#parts = parts;
   }
 
-  /** Undefined if there is no such message. `tiered`: the tier does not know it yet, ask again later. */
+  /** A message's store time; undefined if it does not exist. `tiered` means: ask again later. */
   find(queue: ConsumeQueue, offset: number): number | undefined | 'tiered' {
     const tier = findTier(queue, offset, this.#parts.log.minOffset);
     if (tier === undefined) return this.#findOnDisk(queue, offset);
@@ -44,8 +44,8 @@ export class StoreTimes {
   }
 
   /**
-   * Like `whenLoaded`. If `read` has asked for times that the tier does not know yet, it runs once more
-   * after a limited wait for them. So it must change nothing.
+   * Like `whenLoaded`. If `read` asks for times that the tier does not know yet, this waits for them
+   * for a limited time, and runs `read` once more. So `read` must not change anything.
    */
   whenFound<T>(read: () => T): T | Promise<T> {
     const { cold } = this.#parts;
@@ -62,7 +62,7 @@ export class StoreTimes {
     );
   }
 
-  /** The offset for a time in each queue, by the rules of `offsetByTime`. Rejects like the tier. */
+  /** The offset for a time in each queue, as `offsetByTime` finds it. Rejects if the tier fails. */
   search(
     queues: readonly ConsumeQueue[],
     timeMs: number,
@@ -90,7 +90,7 @@ export class StoreTimes {
     return offset >= queue.minOffset ? storeTimeOf(queue.logOffsetOf(offset)) : undefined;
   }
 
-  /** Returns the answer, or the search in the tier that gives it. */
+  /** Searches the disk. Returns the offset, or the search in the tier that will find it. */
   #searchDisk(queue: ConsumeQueue, timeMs: number, boundary: Boundary) {
     const { log, storeTimeOf } = this.#parts;
     const tier = queue.topic.cleanup?.tier;

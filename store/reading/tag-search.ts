@@ -1,10 +1,10 @@
 /**
- * Finds the newest messages with a tag. There is no index of tags, which would slow every send.
- * The queues have a hash of each message's tag, so they are read backwards, all at the same pace
- * through the log.
+ * Finds the newest messages with a tag. There is no index of tags, which would slow every send. The
+ * queues have a hash of each message's tag, so they are read backwards, all at the same pace through
+ * the log.
  *
- * Bounds: each step reads `STEP_ENTRIES` entries or one message, and other work runs in between. A
- * search ends after `SEARCH_MS` with what it has: the newest messages, without a gap.
+ * Bounds: each step reads `STEP_ENTRIES` entries or one message, and other work runs in between. After
+ * `SEARCH_MS`, a search returns what it has found so far: the newest matches, with none left out.
  */
 import { javaHash, PROPERTY } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
@@ -16,7 +16,7 @@ import type { PropertyReader } from './property-reader.ts';
 import { offsetByTime, type StoreTimeOf } from './time-search.ts';
 
 const STEP_ENTRIES = 3200;
-/** Shorter than the time that clients wait for an answer. */
+/** Maximum duration of a search. It is shorter than the time that clients wait for an answer. */
 const SEARCH_MS = 2500;
 
 export interface TagSearchParts {
@@ -31,16 +31,16 @@ export interface TagSearchParts {
 export interface TagHits {
   /** Log offsets, ascending. */
   readonly offsets: readonly number[];
-  /** The time ran out, so there may be older matching messages. */
+  /** Whether the time ran out. If so, there may be older matching messages. */
   readonly isCut: boolean;
 }
 
-/** How far one queue is read. */
+/** The progress of the search in one queue. */
 interface Walk {
   readonly queue: ConsumeQueue;
   /** The queue offsets that are left to read; undefined before the first step. */
   range: { readonly first: number; readonly end: number } | undefined;
-  /** All messages from this log offset on are read. */
+  /** All messages from this log offset on have been examined. */
   readFrom: number;
   /** Messages with the hash of the tag, ascending. */
   candidates: { readonly logOffset: number; readonly size: number }[];
@@ -107,7 +107,7 @@ export class TagSearch {
     return { first, end: Math.min(end, firstFrom(queue, first, before)) };
   }
 
-  /** Returns the walk after its next entries. Changes nothing, because `ColdFiles` may call it again. */
+  /** Reads the next entries and returns a new walk. It is pure, because `ColdFiles` may repeat it. */
   #readPart(walk: Walk, hash: number): Walk {
     const { queue } = walk;
     const run = this.#run;

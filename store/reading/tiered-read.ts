@@ -36,8 +36,8 @@ interface EntryRepair {
 /**
  * Returns the tier if only the tier can have the message. The log begins at `logMin`.
  *
- * A damaged entry keeps the start of a queue too low, and readers would skip the messages after it as
- * expired. With `repair`, those entries are repaired, and readers wait meanwhile.
+ * A damaged entry keeps the start of a queue too low, and readers would skip the later messages as
+ * expired. If `repair` is given, damaged entries are repaired, and readers wait meanwhile.
  */
 export function findTier(
   queue: ConsumeQueue,
@@ -48,7 +48,7 @@ export function findTier(
   const tier = queue.topic.cleanup?.tier;
   if (tier === undefined) return undefined;
   if (offset >= queue.minOffset) {
-    // The queue may not know yet that the log has become shorter. A single entry would not be cached.
+    // Check the entry, as the queue may not know that it expired. Read two, as one is not cached.
     queue.entries(offset, 2, entry);
     if (entry.count > 0 && entry.isGone(0, logMin)) {
       queue.correctMin(logMin);
@@ -95,12 +95,12 @@ export function skipRecords(records: Buffer, offset: number, fromMs: number) {
   return { rest: records.subarray(records.length), first: undefined, storeMs: undefined };
 }
 
-/** Returns the offset of the first record that it has not examined, if there is one. */
+/** Adds matching records to `result`. Returns the offset of the first unexamined record, if any. */
 function select(records: Buffer, query: QueueQuery, result: QueueRead, parts: TieredReadParts) {
   const [view, taken] = [viewOf(records), [] as Buffer[]];
   const messagesMax = Math.min(query.messagesMax, parts.limits.messagesInMemory);
   const bytesMax = Math.min(query.bytesMax, parts.limits.bytesInMemory);
-  // Records that lie side by side are taken as one piece.
+  // Adjacent records are taken as one piece.
   let [at, bytes, messages, pieceStart] = [0, 0, 0, 0];
   for (; record.read(records, view, at, records.length) > 0; at += record.size) {
     const count = countMessages(record);

@@ -1,6 +1,6 @@
 /**
- * Finds messages of a queue by store time. Queue entries have no time, so it is read from the log,
- * for about twenty messages however long the queue is.
+ * Finds messages of a queue by store time. Queue entries have no time, so a binary search reads the
+ * times of about twenty messages from the log.
  */
 
 import { RecordView } from '../../protocol/mod.ts';
@@ -8,10 +8,7 @@ import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { type ConsumeQueue, searchQueue } from '../queues/consume-queue.ts';
 import { QueueEntries } from '../queues/queue-entries.ts';
 
-/**
- * Which message to choose for a time between two messages: LOWER the later one, UPPER the earlier
- * one.
- */
+/** For a time between two messages, `LOWER` chooses the later message and `UPPER` the earlier one. */
 export type Boundary = 'LOWER' | 'UPPER';
 
 /** Returns the store time of the record of `size` bytes at `logOffset`; undefined if it is gone. */
@@ -36,7 +33,7 @@ export function offsetByTime(
   return queueOffset(kept === undefined ? first : kept.queueOffset);
 }
 
-/** Like LOWER, among the messages in the log. If `likely` is the answer, it takes two reads. */
+/** Like `LOWER`, among the messages in the log. Needs only two reads if `likely` is the answer. */
 export function firstStoredAt(
   queue: ConsumeQueue,
   timeMs: number,

@@ -2,8 +2,8 @@
  * Retention times of single topics. All topics share the log, so a shorter time only hides messages,
  * and a longer one keeps the whole log, unless the topic has a tier.
  *
- * Nothing is stored: where a queue begins follows from the time for expiry and the store times. So it
- * is the same on replicas and after a restart.
+ * Nothing is stored: the start of a queue is computed from the expiry clock and the store times. So the
+ * start is the same on replicas and after a restart.
  */
 import { MalformedFrame, RecordView } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
@@ -18,8 +18,8 @@ import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
 /** The start of a queue is searched again at most this often. */
 const VALID_MS = 1000;
 /**
- * While the new start is loading, a caller that cannot wait for the disk gets the former start, if that
- * is at most this old. Readers wait for the new start before they begin.
+ * While a queue's new start is loading, a caller that cannot wait for the disk gets the former start,
+ * if it is at most this old. Readers always wait for the new start.
  */
 const FORMER_MS = 60_000;
 
@@ -44,7 +44,7 @@ export class TopicRetentions {
     this.#parts = parts;
   }
 
-  /** Without `keptMs`, the topic has the retention of the store again. */
+  /** Sets the topic's retention time. If `keptMs` is undefined, the store's retention applies. */
   set(topic: StoredTopic, keptMs: number | undefined, tier?: TopicTier): void {
     if (keptMs !== undefined || tier !== undefined) {
       topic.cleanup = new TopicRetention(this.#parts, keptMs ?? Number.POSITIVE_INFINITY, tier);
@@ -70,7 +70,7 @@ export class TopicRetentions {
     }
   }
 
-  /** The log offset of the oldest message that has not expired in its topic; or infinite. */
+  /** The log offset of the oldest message that has not expired in its topic; infinite if none. */
   readonly neededFrom = (): number => {
     let first = Number.POSITIVE_INFINITY;
     for (const topic of this.#topics) {
@@ -83,7 +83,10 @@ export class TopicRetentions {
     return first;
   };
 
-  /** A damaged entry holds the whole log until it is repaired. Lost messages hold nothing. */
+  /**
+   * The log offset that the queue needs. A damaged entry keeps the whole log until it is repaired; lost
+   * messages keep nothing.
+   */
   #neededBy(queue: ConsumeQueue): number {
     const { logMin } = this.#parts.queues;
     let offset: number = queue.servedFrom;
@@ -116,7 +119,7 @@ class TopicRetention implements TopicCleanup {
   servedFrom(queue: ConsumeQueue): number {
     const first = this.#mayHideLog ? this.#firstInLog(queue) : queue.minOffset;
     if (this.tier === undefined) return first;
-    // Messages that have just left the log look expired there.
+    // Update `minOffset`, because messages that have just left the log look expired in the queue.
     if (first > queue.minOffset) queue.correctMin(this.#parts.log.minOffset);
     const { minOffset } = queue;
     const start = minOffset === 0 ? 0 : this.tier.startOf(queue);
@@ -161,7 +164,7 @@ class TopicRetention implements TopicCleanup {
   #search(queue: ConsumeQueue): void {
     const { clock, expiry, storeTimeOf } = this.#parts;
     const [former, oldestMs] = [this.#starts.get(queue), expiry.cutoffMs(this.keptMs)];
-    // Messages that a shorter retention time has hidden come back.
+    // If the retention time was raised, hidden messages come back, so the former start is no hint.
     const isLikely = former !== undefined && oldestMs >= former.oldestMs - JUMP_MS;
     const offset = firstStoredAt(queue, oldestMs, storeTimeOf, isLikely ? former.offset : -1);
     this.#starts.set(queue, { offset, foundMs: clock.monotonicMs(), oldestMs });

@@ -15,12 +15,12 @@ import type { TruncationArchive } from '../log/truncation-archive.ts';
 export const CUT_AT_DAMAGE =
   'The commit log is damaged after its confirmed end: the rest must be copied again';
 
-/** How far the seal of a damaged record is searched. */
+/** How many bytes are searched for the seal of a damaged record. */
 const SEARCHED_BYTES = 8 * 1024 * 1024;
 
 /**
- * The end of the invalid record at `offset`, if it has a seal and was written completely: it was
- * damaged later. Undefined if the log may just end at `offset`.
+ * The end of the invalid record at `offset`, if the record has a seal and was written completely, which
+ * means that it was damaged later. Undefined if the log may simply end at `offset`.
  */
 export function findDamageEnd(segments: Segments, offset: number): number | undefined {
   const first = segments.salvage(offset, BLANK_BYTES);
@@ -32,7 +32,7 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
   const record = scan.find(offset);
   const size = record === undefined ? findSealEnd(bytes, offset) : record.end - offset;
   if (size === undefined || record?.isChanged === false) return undefined;
-  // Zeros mean nothing in a body whose checksum fits, or at the start of a size or a magic number.
+  // Zeros prove nothing in a body with a correct checksum, or at the start of a size or magic number.
   const from =
     record === undefined
       ? countLeadingZeros(bytes, size)
@@ -41,8 +41,8 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
 }
 
 /**
- * Whether the write of the invalid record at `offset` has reached its seal or a later record. A write
- * that ends with its process leaves only a beginning, and a failed write is marked with zeros.
+ * Whether the write of the invalid record at `offset` got as far as its seal or a later record. If the
+ * process died, only the beginning was written. If the write failed, it was marked with zeros.
  */
 export function hasWrittenRecord(segments: Segments, offset: number): boolean {
   if (isZeros(segments.salvage(offset, BLANK_BYTES))) return false;
@@ -59,7 +59,7 @@ export interface LeftoverParts {
   readonly truncationArchive: TruncationArchive;
 }
 
-/** Archives the records after `logEnd`. Returns up to where the bytes there may be cleared. */
+/** Archives the records after `logEnd`. Returns the offset up to which the files may be cleared. */
 export function saveLeftovers(
   { clock, log }: Pick<Runtime, 'clock' | 'log'>,
   { segments, truncationArchive }: LeftoverParts,
@@ -82,7 +82,7 @@ export function saveLeftovers(
   }
 }
 
-/** A blank record or a filler with the right size, and a magic number in which no byte is missing. */
+/** Whether this was a blank record or a filler: the size is right, and no magic byte is zero. */
 function wasBlank(first: Buffer, left: number): boolean {
   if (first.readInt32BE(0) === left) return !first.subarray(4).includes(0);
   return first.readInt32BE(4) === left && !first.subarray(0, 4).includes(0);

@@ -8,10 +8,10 @@ import type { ColdFiles } from '../files/cold-files.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { QueuePlace, Queues } from '../queues/queues.ts';
 
-/** The checkpoint syncs the files of these queues, so there must not be too many at once. */
+/** Queues opened per slice. The checkpoint syncs their files, so the number must be small. */
 const SLICE_QUEUES = 16;
 const SLICE_DELAY_MS = 20;
-/** A stop opens at most this many queues, which does not delay it noticeably. */
+/** When the store stops, the sweep opens at most this many queues, so that the stop stays quick. */
 const LAST_QUEUES = 512;
 
 export class QueueSweep {
@@ -20,7 +20,7 @@ export class QueueSweep {
   readonly #cold: ColdFiles;
   readonly #places: Generator<QueuePlace | FileRange[]>;
   #timer: Timer | undefined;
-  /** Until all queues are checked, a start must treat the store as after a crash. */
+  /** Whether all queues are checked. Until then, the next start must recover as after a crash. */
   #isDone: boolean;
   #hasFailed = false;
 
@@ -33,10 +33,7 @@ export class QueueSweep {
     if (!this.#isDone) this.#arm();
   }
 
-  /**
-   * Opens the remaining queues, unless there are many. Returns whether all queues were checked
-   * without an error.
-   */
+  /** Opens the remaining queues unless there are many. Returns whether all passed the check. */
   finish(): boolean {
     this.#timer?.cancel();
     for (let left = LAST_QUEUES; left > 0 && !this.#isDone; ) {

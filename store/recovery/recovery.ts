@@ -2,13 +2,14 @@
  * Determines the state of a store when it is opened: where the log ends, and what queues and index
  * lack. Idempotent: a crash during recovery does not change the result.
  *
- * The scan begins at the durable point of the checkpoint, so it is short, however large the store
- * is. Without that point (another broker wrote last) it begins where RocketMQ would begin.
+ * The scan begins at the durable point of the checkpoint, so it is short, however large the store is.
+ * If there is no such point, because RocketMQ wrote the store last, the scan begins where RocketMQ
+ * would begin.
  *
- * After a crash, data after the durable point may be readable and still not be on disk: after a
- * failed sync the system shows pages that it will never write, and reports the next sync as
- * successful. So the scan writes the records that it accepts again, for the sync that follows. With
- * a checkpoint, that is a few hundred MiB; without one, `REWRITE_BYTES_MAX` limits it.
+ * After a crash, data after the durable point may be readable and still not be on disk: after a failed
+ * sync the system shows pages that it will never write, and reports the next sync as successful. So the
+ * scan writes the records that it accepts again, for the sync that follows. That is a few hundred MiB
+ * if there is a checkpoint, and is otherwise limited by `REWRITE_BYTES_MAX`.
  */
 import type { DiskError, Log } from '../../runtime/mod.ts';
 import type { Checkpoint, DurablePoint } from '../checkpoint/checkpoint.ts';
@@ -28,7 +29,7 @@ import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 import { findDamageEnd, hasWrittenRecord } from './log-end.ts';
 
-/** At most this much of the log's end, or its last two files if that is more, is written again. */
+/** Recovery rewrites at most this much of the log's end, or two files if that is more. */
 const REWRITE_BYTES_MAX = 1024 * 1024 * 1024;
 
 export type StartMode = 'afterStop' | 'afterCrash';
@@ -50,22 +51,19 @@ export interface RecoveryParts {
 export interface Recovered {
   /** Where the scan began; everything before it was durable. */
   readonly start: number;
-  /** Where the log ends. */
   readonly end: number;
   /** Where the `DamagedTail` begins; `end` if there is none. */
   readonly registeredEnd: number;
   /** Store time of the newest message in the scan; 0 if there was none. */
   readonly lastTimestamp: number;
   readonly scannedBytes: number;
-  /**
-   * Whether the whole log was scanned from its beginning, without other information about its end.
-   */
+  /** Whether the whole log was scanned from its beginning, with no other information about its end. */
   readonly isRebuilt: boolean;
-  /** Whether a record follows the end, which must not come back at the next start. */
+  /** Whether a record follows the log's end. That record must not come back at the next start. */
   readonly hasLeftovers: boolean;
-  /** Whether the log ends at a damaged record. It and later records may have been acknowledged. */
+  /** Whether the log was cut at a damaged record. The cut records may have been acknowledged. */
   readonly isCutAtDamage: boolean;
-  /** Whether recovery cuts records in a state that only a power failure or damage can cause. */
+  /** Whether recovery has cut records whose state only a power failure or damage can explain. */
   readonly hasCutRecords: boolean;
   /** The damaged parts before `registeredEnd`. */
   readonly skipped: readonly LogRange[];
@@ -85,10 +83,10 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
   requireWholeLog(parts);
   const found = findStart(parts, mode);
   const termBefore = found === undefined ? 0 : findTermBefore(parts, mode, found);
-  // After a crash, RocketMQ fills its queues with DLedger entries that are not committed. They stay
-  // there, even when it cuts the entries.
+  // Rebuild the queues if they reach beyond the committed DLedger log. After a crash, RocketMQ fills
+  // its queues with uncommitted entries, and keeps them even when it cuts those entries from the log.
   const start = termBefore > 0 && (found ?? 0) > confirmOffset ? undefined : found;
-  // If the index is switched on later, this records that it lacks messages.
+  // Record that the index lacks messages, in case it is switched on later.
   if (parts.index === undefined) parts.gap.end = 0;
   if (mode === 'afterCrash') queues.trustedEnd = start ?? Number.POSITIVE_INFINITY;
   const scan = {
@@ -98,7 +96,7 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     confirmOffset,
     isEndKnown: mode === 'afterStop' && parts.checkpoint.point !== undefined,
     termBefore: start === undefined ? 0 : termBefore,
-    // Version 0.1 stops normally after a write that a full disk has cut.
+    // Version 0.1 stops normally even after a full disk has cut a write short.
     mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
   };
   const recovered = scanLog(parts, start, scan);
@@ -117,8 +115,8 @@ function scanLog(parts: RecoveryParts, start: number | undefined, scan: Scan): R
 }
 
 /**
- * A slave of RocketMQ keeps the queues of a deleted topic. If the topic returns, it adds the first new
- * message to the old queue, and leaves out the next ones.
+ * Finds a queue that a RocketMQ slave has kept from a deleted topic. If the topic is created again, the
+ * slave adds the first new message to the old queue, and leaves out the following messages.
  */
 function findStaleQueue({ queues, segments }: RecoveryParts): ConsumeQueue | undefined {
   const scan = new LogScan(segments);
@@ -168,7 +166,7 @@ function extendToExtents({ dispatch, extents, queues }: RecoveryParts): void {
   for (const queue of queues.opened()) {
     const end = extents.find(queue.topic.name, queue.queueId)?.end ?? 0;
     if (queue.nextOffset >= end) continue;
-    // The queue's pending messages are before the missing messages, which were confirmed.
+    // Dispatch the queue's pending messages first. They precede the missing ones, which were confirmed.
     const { pending } = dispatch;
     while (queue.maxOffset !== queue.nextOffset && pending.length > 0) {
       dispatch.advance(pending.firstEnd);
@@ -179,9 +177,9 @@ function extendToExtents({ dispatch, extents, queues }: RecoveryParts): void {
 }
 
 /**
- * Below the returned offset, invalid bytes are damage, not the end of the log. Without our
- * checkpoint: a file's existence proves that the one before it is complete, except after a power
- * failure.
+ * Returns the offset below which invalid bytes are damage, and not the end of the log. If Gantry's
+ * checkpoint is missing, the existence of a file proves that the previous file is complete, except
+ * after a power failure.
  */
 function findValidEnd({ checkpoint, segments }: RecoveryParts, mode: StartMode): number {
   if (checkpoint.point !== undefined) return checkpoint.point.logOffset;
@@ -208,8 +206,8 @@ function rebuild(parts: RecoveryParts, scan: Scan): Recovered {
 }
 
 /**
- * Where the scan starts: queues are complete before that. Undefined if queues are missing or cannot
- * be trusted; all of them must then be rebuilt.
+ * Returns the log offset at which the scan starts; the queues are complete before it. Returns undefined
+ * if queues are missing or cannot be trusted, so that all queues must be rebuilt.
  */
 function findStart(parts: RecoveryParts, mode: StartMode): number | undefined {
   const { checkpoint, extents, queues, segments } = parts;
@@ -229,8 +227,8 @@ function findStartAsRocketMq(parts: RecoveryParts, mode: StartMode): number | un
   const hasLostFiles = mode === 'afterCrash' && index?.loadUpTo(checkpoint.indexMs) === false;
   if (mode === 'afterStop') index?.load();
   const start = mode === 'afterCrash' ? startByTime(parts) : startByQueues(parts);
-  // The lost files may have had keys of messages before the scan. And RocketMQ does not know that
-  // the index was incomplete.
+  // Rebuild the index if lost index files may have had keys from before the scan, or if the index was
+  // already incomplete, which RocketMQ does not know.
   const hasGap = gap.end !== undefined || (hasLostFiles && start !== segments.start);
   if (start !== undefined && hasGap) {
     index?.clear();
@@ -252,7 +250,7 @@ function findRewriteStart(
   return Math.max(isKnown ? logOffset : (start ?? segments.start), segments.end - bytesMax);
 }
 
-/** Opens the index. What it lacks before the checkpoint is noted in `gap`, for `IndexBuild`. */
+/** Opens the index. If it lacks messages before the checkpoint, notes that in `gap`. */
 function loadIndex(parts: RecoveryParts, point: DurablePoint, mode: StartMode): void {
   const { gap, index } = parts;
   if (index === undefined) return;
@@ -264,7 +262,7 @@ function loadIndex(parts: RecoveryParts, point: DurablePoint, mode: StartMode): 
   const hasAllFiles = isGrowing || hasIndexFiles(parts, point);
   if (hasAllFiles && gap.end !== 0 && index.isAt(point.index)) return;
   index.clear();
-  // Without a mark, the index was empty.
+  // If the checkpoint has no index mark, the index was empty.
   if (point.index !== undefined || isGrowing) gap.end = point.logOffset;
 }
 
@@ -274,13 +272,13 @@ function hasIndexFiles({ extents, index }: RecoveryParts, point: DurablePoint): 
   return log?.end !== point.logOffset || log.indexFiles === index?.fileCount;
 }
 
-/** After a normal stop: messages after the last one in any queue were never dispatched. */
+/** Where to scan from after a normal stop: after the last message that is in any queue. */
 function startByQueues({ queues, segments }: RecoveryParts): number | undefined {
   const last = lastInQueues(queues);
   return last < 0 ? undefined : new LogScan(segments).find(last)?.end;
 }
 
-/** The term of the entry after which `startByQueues` begins; 0 for any other start. */
+/** The term of the entry before the start that `startByQueues` found; 0 for any other start. */
 function findTermBefore(parts: RecoveryParts, mode: StartMode, start: number): number {
   if (mode === 'afterCrash' || parts.checkpoint.point !== undefined) return 0;
   const entry = new LogScan(parts.segments).find(lastInQueues(parts.queues) - ENTRY_HEADER_BYTES);
@@ -293,7 +291,7 @@ function lastInQueues(queues: Queues): number {
   return last;
 }
 
-/** After a crash: start of the newest file whose first message is old enough to be durable. */
+/** Where to scan from after a crash: the newest file whose first message must be durable by age. */
 function startByTime({ checkpoint, segments }: RecoveryParts): number {
   const scan = new LogScan(segments);
   for (const start of segments.starts.toReversed()) {
@@ -329,13 +327,12 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
       records.add(record);
       const { pending } = dispatch;
       dispatch.advance(Math.min(record.end, confirmOffset));
-      // Appends stop while too many messages wait. So if more messages follow, the oldest were
-      // confirmed.
+      // Appends stop when too many messages are unconfirmed. So the oldest must have been confirmed.
       while (pending.hasConfirmed) dispatch.advance(pending.firstEnd);
     },
     { ...options, onDamage, findDamageEnd: (at, error) => skipDamage(parts, options, at, error) },
   );
-  // The repair of a queue reads only what is dispatched.
+  // Dispatch up to the skipped damage, because the repair of a queue reads only dispatched records.
   const skippedEnd = skipped.at(-1)?.end ?? 0;
   const { confirmedEnd } = dispatch;
   dispatch.advance(skippedEnd);
@@ -357,7 +354,7 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
 
 /** Whether `at` is in the unconfirmed end of a log that is never the only copy of a message. */
 function isInTail({ extents, segments, startsAsReplica }: RecoveryParts, scan: Scan, at: number) {
-  // Without a checkpoint the scan covers old files too, and a cut could remove most of the log.
+  // If there is no checkpoint, the scan covers old files too, and a cut could remove most of the log.
   const from = Math.max(scan.confirmOffset, scan.validEnd ?? 0, extents.log?.end ?? segments.end);
   return startsAsReplica && at >= from;
 }
@@ -371,7 +368,7 @@ function skipDamage(parts: RecoveryParts, scan: Scan, at: number, error?: DiskEr
   if (scan.isEndKnown) return undefined;
   if (error === undefined) return findDamageEnd(segments, at);
   const next = new LogScan(segments).findNext(at + 1, segments.end);
-  // Nothing shows where the log ends, and these bytes may be the only copy of its last messages.
+  // Fail, as nothing shows where the log ends, and these may be the only copies of its last messages.
   if (next === undefined && !startsAsReplica) throw error;
   return next;
 }

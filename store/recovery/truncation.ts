@@ -1,10 +1,10 @@
 /**
- * Cuts the log at a record; queues and index follow, even if consumers have already seen the
- * messages. A former master does this with messages that its successor does not have.
+ * Cuts the log at a record; queues and index follow, even if consumers have already seen the messages.
+ * A former master does this with messages that its successor does not have.
  *
- * After a crash in between, the store is consistent, whether cut or not: first the checkpoint is
- * set back, so that a start does not rely on anything after the cut; then queues and index are cut,
- * and the log last.
+ * A crash during the cut leaves the store consistent, because of this order. First the checkpoint is
+ * moved back, so that recovery relies on nothing after the cut. Then queues and index are cut. The log
+ * is cut last.
  */
 
 import { RECORD_BYTES_MIN } from '../../protocol/mod.ts';
@@ -61,8 +61,8 @@ export function truncate(
 }
 
 /**
- * Removes everything. After a crash in between, the store opens with the beginning of its log. Throws
- * `DiskError`.
+ * Removes everything. If a crash interrupts this, the store opens with only the beginning of its log.
+ * Throws `DiskError`.
  */
 export function clear(parts: TruncationParts, writeBehind: WriteBehind): void {
   const { checkpoint, dispatch, extents, index, indexGap, log, queues, repair } = parts;
@@ -140,7 +140,7 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
     }
   }
   if (damagedBytes === 0) return;
-  // Damaged records do not say which queues they are in, and their entries may not say where they were.
+  // Check all queues. Damaged records do not show their queue, and their entries may be damaged too.
   for (const queue of queues.all()) {
     const low = Math.max(queue.minOffset, queue.maxOffset - damagedBytes / RECORD_BYTES_MIN);
     const stays = (logOffset: number): boolean => logOffset >= 0 && logOffset < offset;

@@ -1,7 +1,8 @@
 /**
- * Parts of a RocketMQ store that this version cannot use. A store with such a part is refused with
- * a message that names it, before anything is changed, so that RocketMQ can still open it. Earlier
- * versions accepted such stores silently. These stores still open, and the unused parts are logged.
+ * Parts of a RocketMQ store that this version cannot use. A store with such a part is refused with a
+ * message that names it, before anything is changed, so that RocketMQ can still open it. Earlier
+ * versions accepted such stores silently. A store that an earlier version has accepted still opens, and
+ * its unused parts are logged.
  */
 import { tierCatalogTable } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -24,10 +25,10 @@ const exportConfig =
   'Write each table to its JSON file with `mqadmin rocksDBConfigToJson -p CONFIG_FOLDER -t TABLE -e JSON_FILE`, then remove the folders of RocksDB';
 
 const HALF_QUEUES = 'RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC';
-/** The end of a table file of RocksDB, where it names its column family. */
+/** Size of the end of a RocksDB table file, which contains the name of its column family. */
 const TABLE_END_BYTES = 16_384;
 
-/** Parts that RocketMQ must finish come first, then parts whose remedy only removes files. */
+/** First the parts that RocketMQ must finish, then the parts whose files can simply be removed. */
 const unsupported: readonly UnsupportedPart[] = [
   {
     name: 'timed messages in RocksDB',
@@ -103,7 +104,7 @@ export function requireSupported(
   }
 }
 
-/** All parts whose messages or settings would not be served. It only reads. */
+/** Finds all parts whose messages or settings would not be served. It changes nothing. */
 export function findUnsupportedParts(disk: Disk, places: LogPlaces) {
   return unsupported.flatMap(({ name, find, remedy }) => {
     const path = find(disk, places);

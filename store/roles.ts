@@ -1,6 +1,7 @@
 /**
- * The roles of a `MessageStore`. Its owner has the whole store, and gives each user the roles that
- * the user needs. What is in no role, such as closing the store, is only for the owner.
+ * The roles of a `MessageStore`: subsets of its interface. The owner has the whole store, and gives
+ * each user only the roles that the user needs. Methods that are in no role, such as `close`, are only
+ * for the owner.
  */
 import type { MessageStore } from './message-store.ts';
 
@@ -77,7 +78,7 @@ export type SearchStore = RecordStore &
     | 'missingFromIndex'
   >;
 
-/** The room on the disks, and what keeps or removes old messages. */
+/** Disk space, and the retention of old messages. */
 export type RetentionStore = Pick<
   MessageStore,
   | 'disks'

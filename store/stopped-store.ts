@@ -31,7 +31,7 @@ export class StoppedStore implements Disposable {
   readonly #folder: string;
   readonly #lock: FolderLock;
 
-  /** Rejects with a `StoreError` if the files may not say what a broker would serve. */
+  /** Rejects with a `StoreError` if the files may differ from what a running broker would serve. */
   static async lock(disk: Disk, options: StoreOptions): Promise<StoppedStore> {
     const logStart = findLogStart(disk, options);
     if (logStart === undefined) {
@@ -49,7 +49,7 @@ export class StoppedStore implements Disposable {
     this.topics = readConfiguredTopics(disk, folder, '');
   }
 
-  /** Whether a start may replace the files in `config` by what the metadata journal says. */
+  /** Whether the next start may replace the files in `config` with the metadata journal's content. */
   get followsJournal(): boolean {
     const isOurs = isCheckpointOurs(this.#disk, `${this.#folder}/checkpoint`);
     return isOurs && this.hasQueues(METADATA_JOURNAL_TOPIC);
@@ -90,7 +90,7 @@ export class StoppedStore implements Disposable {
 }
 
 function requireUsable(disk: Disk, options: StoreOptions): void {
-  // The lock does not show a RocketMQ broker in another container.
+  // Check `abort` too, because the lock does not detect a RocketMQ broker in another container.
   if (hasAbort(disk, options.folder)) {
     const reason =
       'its broker runs, or has crashed. Stop it with SIGTERM; after a crash, start it first';

@@ -21,13 +21,13 @@ export interface StoreOptions {
   readonly moreLogFolders?: readonly string[];
   /** Folders that may have files of the log, and get no new ones. */
   readonly readOnlyLogFolders?: readonly string[];
-  /** Only for a broker of a DLedger group: its id there. */
+  /** The broker's id in its DLedger group; undefined if it is in no such group. */
   readonly dledgerId?: string | undefined;
   /** The folder of a DLedger log, if it is not the usual one. */
   readonly dledgerDataFolder?: string;
-  /** Without `dledgerId`: whether a DLedger log becomes the plain log, instead of being refused. */
+  /** If `dledgerId` is unset: whether to convert a DLedger log to a plain log, or refuse it. */
   readonly takesDledgerLog?: boolean;
-  /** The store's owner. If left out, the owner is not checked. */
+  /** The store's owner. If this is left out, the owner is not checked. */
   readonly owner?: StoreOwner;
   /** The name of the cluster from which `owner` may take over a restored store. */
   readonly restoredFrom?: string;
@@ -44,23 +44,20 @@ export interface StoreOptions {
   readonly bodyBytesMax: number;
   readonly flushMode: FlushMode;
   /**
-   * Computes the confirm offset from the start on, for a log with replicas. By default it is the
-   * written offset; with `SYNC_FLUSH`, the flushed offset.
+   * Computes the confirm offset of a log with replicas, beginning with recovery. By default, the
+   * confirm offset is the written offset, or the flushed offset for `SYNC_FLUSH`.
    */
   readonly confirmBy?: ConfirmPolicy;
   /** Whether other brokers are known to have this log. See `RawLog.noteCopies`. */
   readonly hasCopies: boolean;
-  /** Whether a master will send again what the start cuts off the log. */
+  /** Whether a master will send the records again that recovery cuts off the log. */
   readonly startsAsReplica: boolean;
   /** Whether new records get a seal even if the log has no copies. */
   readonly sealsRecords: boolean;
-  /** How fast a log with copies is searched for damage; 0: not at all. */
+  /** How fast a log with copies is scanned for damage. 0 turns the scan off. */
   readonly scanBytesPerSecond: number;
   readonly flushIntervalMs: number;
-  /**
-   * Time between two checkpoints, at which queues and index are durable. It limits the scan after a
-   * crash.
-   */
+  /** Time between two checkpoints. It limits how much of the log is scanned after a crash. */
   readonly checkpointIntervalMs: number;
   readonly cleanIntervalMs: number;
   readonly reservedHours: number;
@@ -74,7 +71,7 @@ export interface StoreOptions {
   readonly tailBytes: number;
   /** Memory for the newest entries of all queues. */
   readonly queueMemoryBytes: number;
-  /** Messages that may wait for confirmation. */
+  /** Maximum number of messages that wait for confirmation. */
   readonly pendingMax: number;
   readonly openFilesMax: number;
   readonly delayLevelsMs: readonly number[];
@@ -83,7 +80,7 @@ export interface StoreOptions {
     /** Wanted sizes of the files; see `pairSizesOf`. */
     readonly recordsBytes: number;
     readonly unitsBytes: number;
-    /** Memory for the keys of one pass. */
+    /** Memory for the keys of one compaction pass. */
     readonly tableBytesMax: number;
   };
 }
@@ -144,7 +141,7 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
   ],
 };
 
-/** The tail should hold what replicas and waiting consumers read next. */
+/** Minimum size of the tail, which should hold what replicas and waiting consumers read next. */
 const TAIL_BYTES_MIN = 2 * 1024 * 1024;
 /** The smallest log file that can hold a useful record. */
 const COMMIT_LOG_FILE_BYTES_MIN = 4096;

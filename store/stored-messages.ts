@@ -102,18 +102,17 @@ export class StoredMessages {
     return this.parts.queues.topic(name);
   }
 
-  /** Whether the topic's queues hold batches: records with several messages each. */
   hasBatches(topic: string): boolean {
     return this.parts.queues.hasBatches(topic);
   }
 
-  /** Applies the topic's settings. Queues with batches stay until the topic is deleted. */
+  /** Applies the topic's queue type. Batch queues stay batch queues until the topic is deleted. */
   useBatches(topic: string, hasBatches = true): void {
     if (hasBatches) this.parts.queues.useBatches(topic);
     else this.parts.queues.doubtBatches(topic, 'settings');
   }
 
-  /** A topic that is no longer compacted counts as a new topic, and loses its files. Throws `DiskError`. */
+  /** Applies the rule. If compaction ends, the topic loses its compacted files. Throws `DiskError`. */
   setCleanup(topic: string, { isCompacted, keptMs }: CleanupRule): void {
     const { compaction, queues } = this.parts;
     if (!isCompacted) compaction.remove(topic);
@@ -124,7 +123,7 @@ export class StoredMessages {
     if (isCompacted) compaction.use(topic);
   }
 
-  /** Applies to each topic from its next `setCleanup` on. */
+  /** Enables tiered storage. It applies to each topic from the topic's next `setCleanup` on. */
   useTier(open: OpenTier): void {
     this.#openTier = open;
   }
@@ -158,9 +157,9 @@ export class StoredMessages {
   // Messages
 
   /**
-   * Runs `read` without waiting for the disk: at once if nothing is cold, otherwise again and again
-   * while its data is loaded. `read` may use queues, indexes and single records, but not `copy` and
-   * `lend`. `read` may change state only after its last disk read; see `ColdFiles`.
+   * Runs `read` without blocking on the disk. If its data is not cached, the data is loaded and `read`
+   * runs again, perhaps several times. `read` may use queues, indexes and single records, but not
+   * `copy` and `lend`. It may change state only after its last disk read; see `ColdFiles`.
    */
   whenLoaded<T>(read: () => T): T | Promise<T> {
     return this.parts.cold.whenLoaded(read);
@@ -171,7 +170,7 @@ export class StoredMessages {
     return this.parts.cold.readEach(items, read);
   }
 
-  /** For background work that begins inside `whenLoaded`. `read` blocks if its data is not loaded. */
+  /** Runs `read` to its end, blocking if needed. For background work begun inside `whenLoaded`. */
   withoutEnding<T>(read: () => T): T {
     return this.parts.cold.withoutEnding(read);
   }
@@ -212,7 +211,9 @@ export class StoredMessages {
     return decodeRecord(record).queueOffset <= offset ? Buffer.from(record) : undefined;
   }
 
-  /** The message of a compacted topic that has left the log, by the log offset that a read gave it. */
+  /**
+   * Finds a compacted message that has left the log, by the artificial log offset that a read gave it.
+   */
   findKept(topic: string, logOffset: number): Buffer | 'replaced' | undefined {
     const place = this.compaction.has(topic) ? placeOf(logOffset) : undefined;
     if (place === undefined) return undefined;
@@ -225,7 +226,7 @@ export class StoredMessages {
     return compacted.state.lacksKeys ? undefined : 'replaced';
   }
 
-  /** Whether the queue's entry matches the log. If not, starts its repair; ask again later. */
+  /** Whether the queue's entry matches the log. If not, starts its repair: ask again later. */
   isIntact(queue: ConsumeQueue, offset: number): boolean {
     const { repair } = this.parts;
     const isIntact = repair.isIntact(queue, offset);
@@ -233,7 +234,7 @@ export class StoredMessages {
     return isIntact;
   }
 
-  /** Whether a queue may still lack its last message, which was damaged at the start. */
+  /** Whether appends must wait: a queue may lack its last message, which was damaged at startup. */
   get holdsAppends(): boolean {
     return this.parts.repair.skipped.holdsAppends;
   }
@@ -279,8 +280,9 @@ export class StoredMessages {
   }
 
   /**
-   * A copy of the record at `offset`; undefined if there is none, or while it `awaitsRepair`. If
-   * the record fits into `memory`, it is copied to its start, and all of `memory` is returned.
+   * Copies the record at `offset`. Returns undefined if there is none, or while it is being repaired.
+   * If the record fits into `memory`, it is copied to the start of `memory`, and all of `memory` is
+   * returned.
    */
   findRecord(offset: number, memory?: Buffer): Buffer | undefined {
     const record = this.parts.repair.log.findRecord(offset, memory);
@@ -293,8 +295,8 @@ export class StoredMessages {
   }
 
   /**
-   * Like `findRecord`, for clients: only if it `isMessage`, and has not expired in its topic.
-   * `damaged`: the record or its entry is being repaired, so ask again later.
+   * Like `findRecord`, for clients: finds only a record that passes `isMessage` and has not expired in
+   * its topic. `damaged` means that the record or its entry is being repaired: ask again later.
    */
   findServedRecord(offset: number): Buffer | 'damaged' | undefined {
     const record = this.findRecord(offset);
@@ -313,9 +315,9 @@ export class StoredMessages {
   }
 
   /**
-   * Whether the record was appended as a message. Every log offset from a client must pass this:
-   * `findRecord` also finds the records of journals, and a body that looks like a record, which can
-   * span the records that follow it.
+   * Whether the record was appended as a message. Every log offset from a client must pass this check,
+   * because `findRecord` also finds journal records, and message bodies that look like records. A fake
+   * record could even cover the records that follow it.
    */
   isMessage({ logOffset, queueId, queueOffset, topic }: DecodedRecord): boolean {
     if (isJournalTopic(topic)) return false;
@@ -333,9 +335,9 @@ export class StoredMessages {
     return this.topic(topic).openQueues().find(isNamed) ?? this.queuesOf(topic).find(isNamed);
   }
 
-  /** Whether this entry is damaged. Its repair has then begun: ask again later. */
+  /** Whether this entry is damaged. If so, its repair has begun: ask again later. */
   awaitsEntry(queue: ConsumeQueue, offset: number): boolean {
-    // Without a checksum, only the record shows a change.
+    // Entries of delay topics have no checksum, so compare them with their records.
     const isInside = offset >= queue.minOffset && offset < queue.maxOffset;
     if (queue.topic.isDelayTopic && isInside) return !this.isIntact(queue, offset);
     const isDamaged = queue.isDamaged(offset);
@@ -343,7 +345,7 @@ export class StoredMessages {
     return isDamaged;
   }
 
-  /** Whether a record that was not found may come from another broker. If so, ask again later. */
+  /** Whether a record that was not found may still come from another broker. If so, ask again later. */
   awaitsRepair(offset: number): boolean {
     return this.parts.repair.log.request(offset);
   }
@@ -369,15 +371,12 @@ export class StoredMessages {
     return found === 'tiered' ? this.times.tieredUntilMs : found;
   }
 
-  /**
-   * Bytes of the log whose messages `keys` does not find yet, because a lost index is being
-   * rebuilt.
-   */
+  /** Bytes of the log whose messages cannot be found by key yet, while a lost index is rebuilt. */
   get missingFromIndex(): number {
     return this.parts.indexBuild?.missingBytes ?? 0;
   }
 
-  /** Ends reads from disk in the background. */
+  /** Stops the background work that reads from the disk. */
   protected stopReading(): void {
     this.parts.compaction.stop();
     this.parts.repair.stop();

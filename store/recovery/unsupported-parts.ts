@@ -112,7 +112,7 @@ export function findUnsupportedParts(disk: Disk, places: LogPlaces) {
   });
 }
 
-/** RocketMQ writes its process id to `abort`. This program writes no positive number there. */
+/** RocketMQ writes its process id to `abort`, whereas Gantry never writes a positive number. */
 export function hasRocketmqCrashed(disk: Disk, folder: string): boolean {
   const path = `${folder}/abort`;
   return disk.exists(path) && Number(readText(disk, path)) > 0;
@@ -123,8 +123,9 @@ function file(path: string): UnsupportedPart['find'] {
 }
 
 /**
- * RocketMQ 5.5 makes `rocksdbstore` with all its column families, also if it uses none. Only a
- * family with data has a table file. In it, the name of the family follows `name`, the end of a key.
+ * Finds data of a RocksDB column family. RocketMQ 5.5 creates all families, even unused ones, but only
+ * a family with data has a table file. In that file, the family's name follows a key that ends in
+ * `name`.
  */
 function columnFamily(family: string): UnsupportedPart['find'] {
   return (disk, { folder }) =>
@@ -146,16 +147,16 @@ function readEnd(disk: Disk, path: string): Buffer {
   }
 }
 
-/** The list of the tier's files, unless the log and our own tiered files have all messages. */
+/** Finds RocketMQ's list of tiered files, unless the log and Gantry's tier have all messages. */
 function findTier(disk: Disk, places: LogPlaces): string | undefined {
   const path = `${places.folder}/config/tieredStoreMetadata.json`;
   if (!disk.exists(path)) return undefined;
-  // Without its options, a log may not be found. Any catalog then counts.
+  // If the log is not found, as may happen without its options, any Gantry catalog is enough.
   if (readTieredEnd(disk, places.folder) >= (findLogStart(disk, places) ?? 1)) return undefined;
   return /"commitLogFileSegmentTable"\s*:\s*\{\s*"/.test(readText(disk, path)) ? path : undefined;
 }
 
-/** The log offset up to which the broker's catalog of tiered files reaches. */
+/** The log offset at which Gantry's catalog of tiered files ends. */
 function readTieredEnd(disk: Disk, folder: string): number {
   for (const name of ['gantry-tier.json', 'gantry-tier.json.bak']) {
     const bytes = readBytes(disk, `${folder}/config/${name}`);

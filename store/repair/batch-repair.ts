@@ -46,7 +46,7 @@ export class BatchRepair {
     this.#scan = new LogScan(parts.log.segments);
   }
 
-  /** Whether the log has the message of the entry, or it is gone. */
+  /** Whether the log has the entry's message, or the message has expired or is lost. */
   isIntact(queue: BatchQueue, offset: number): boolean {
     const run = new QueueEntries();
     queue.entries(offset, 1, run);
@@ -72,7 +72,7 @@ export class BatchRepair {
     if (this.#timer === undefined) this.#arm(0);
   }
 
-  /** Starts the repair again for all damaged queues. Needed when queues have changed during it. */
+  /** Restarts the repair of all damaged queues. Call it if queues have changed during the repair. */
   restart(): void {
     for (const repaired of this.#repaired.values()) repaired.end = undefined;
   }
@@ -141,7 +141,7 @@ export class BatchRepair {
   }
 
   readonly #visit = (record: ScannedRecord): void => {
-    // Adding this record now would mark the damaged records before it as lost.
+    // Wait for the log repair. Adding this record now would mark earlier damaged records as lost.
     if (this.#parts.logRepair.isRunning) return;
     const { buffer, logOffset, queueOffset, size, storeTimestamp, topicEnd, topicStart } = record;
     const repaired = this.#repaired.get(

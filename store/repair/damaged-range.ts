@@ -1,6 +1,6 @@
 /**
- * A range of damaged queue entries and their replacements from the log. The log is read in order.
- * Where queue offsets are missing there, the messages are lost, and the new entries say so.
+ * A range of damaged queue entries and their replacements from the log. The log is read in order. If
+ * the log lacks a queue offset, that message is lost, and its new entry is a filler.
  */
 
 import { viewOf, writeViewLong } from '../../protocol/mod.ts';
@@ -67,7 +67,7 @@ export class DamagedRange {
 
   /** Adds filler entries, which stand for no message, up to `end`. */
   #fill(end: number, logOffset: number): void {
-    // Without an older message, these messages have expired, unless the log still has its first file.
+    // If no older message exists, these messages have expired, unless the log still has its first file.
     const { hasBefore, logStart } = this.bounds;
     const mayBeExpired = logStart > 0 || end <= this.queue.minOffset;
     const isExpired = mayBeExpired && !hasBefore && this.found === 0;

@@ -1,8 +1,9 @@
 /**
- * Compares the records that the scan of the log has read with their queue entries. Readers do not
- * repair a changed tags code, and may take the oldest message of a queue for expired.
+ * Compares the records that the log patrol has read with their queue entries. This finds damage that
+ * readers miss: a changed tags code, or an oldest message that wrongly looks expired.
  *
- * Records are collected first, about `RECORDS_MAX` at most, so that one read of a queue serves many.
+ * Up to about `RECORDS_MAX` records are collected first, so that one read of a queue serves many
+ * records.
  */
 import { PropertyScan } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
@@ -110,18 +111,18 @@ export class EntryCheck {
   }
 
   #compare(queue: ConsumeQueue, records: readonly Expected[]): void {
-    // A running repair would forget a new request. The next pass looks again.
+    // Skip a queue under repair, which would forget a new request. The next pass checks it again.
     if (queue.damagedFrom < queue.damagedEnd) return;
     const logMin = this.#parts.log.minOffset;
     const { minOffset, maxOffset } = queue;
-    // One changed entry can hide the message before `minOffset`.
+    // Also check the message before `minOffset`, which one damaged entry can make look expired.
     const hidden = minOffset > queue.firstEntry ? queue.firstOfRecord(minOffset - 1) : minOffset;
     const kept = records.filter(
       ({ logOffset, queueOffset }) =>
         logOffset >= logMin && queueOffset >= hidden && queueOffset < maxOffset,
     );
     const { changed, elsewhere } = findDifferences(queue, kept, logMin);
-    // After a topic was deleted and created again, its entries rightly point to other records.
+    // Check the entry itself: if the topic was created again, entries rightly point to other records.
     const last = elsewhere.at(-1);
     if (last !== undefined && !this.#repair.isIntact(queue, last)) changed.push(last);
     if (changed.length === 0) return;
@@ -134,7 +135,7 @@ function findQueue({ topic, queueId }: Collected): ConsumeQueue | undefined {
   try {
     return topic.isRemoved ? undefined : topic.queue(queueId);
   } catch (error) {
-    // The users of the queue get this error too.
+    // Ignore the error. The queue's readers get it too.
     if (error instanceof DiskError || error instanceof StoreError) return undefined;
     throw error;
   }
@@ -156,7 +157,7 @@ function findDifferences(queue: ConsumeQueue, records: readonly Expected[], logM
       (looksExpired(run, index, logMin) ? changed : elsewhere).push(queueOffset);
       continue;
     }
-    // The time of a delayed message comes from delay levels that may have changed since.
+    // Skip delay topics: their tags codes come from delay levels, which may have changed since.
     const hasHash = !queue.topic.isDelayTopic && run.hasTagsHash(index);
     const hasOtherHash = hasHash && run.tagsHash(index) !== tagsCode;
     if (hasOtherHash || run.size(index) !== size) changed.push(queueOffset);

@@ -18,7 +18,7 @@ import type { Extents } from '../queues/extents.ts';
 import type { DiskGuard } from '../retention/disk-guard.ts';
 import { RecordKeys } from './record-keys.ts';
 
-/** Small enough not to delay messages noticeably. */
+/** Bytes of the log per slice: few enough not to delay messages noticeably. */
 const SLICE_BYTES = 512 * 1024;
 /** A pause is this many times as long as the work before it. */
 const PAUSE_RATIO = 3;
@@ -40,10 +40,7 @@ export class IndexBuild {
   readonly #parts: IndexBuildParts;
   readonly #keys = new RecordKeys();
   #scan: LogScan | undefined;
-  /**
-   * Target of the background read that fills the page cache, so that the scan does not block the
-   * event loop.
-   */
+  /** The buffer for the background read that fills the page cache, so that the scan does not block. */
   #ahead: Buffer = Buffer.alloc(0);
   /** Full files that are not on disk yet, then the file that is being filled. */
   #files: IndexFile[] = [];
@@ -66,7 +63,7 @@ export class IndexBuild {
     return Math.max(0, (gap.end ?? 0) - Math.max(this.#position, log.minOffset));
   }
 
-  /** Begins, or begins again after the log was cut. Does nothing if the index is whole. */
+  /** Begins the build, or restarts it after the log was cut. Does nothing if the index is complete. */
   begin(): void {
     const { clock, gap, index, log, logger } = this.#parts;
     this.#run++;
@@ -91,7 +88,7 @@ export class IndexBuild {
     this.#timer = this.#parts.clock.after(delayMs, step);
   }
 
-  /** For callbacks: does `action` if it is still wanted. After a `DiskError` the step is repeated. */
+  /** Wraps a callback: runs `action` unless the build was restarted. Retries after a `DiskError`. */
   #attempt(action: () => void): () => void {
     const run = this.#run;
     return () => {
@@ -147,7 +144,7 @@ export class IndexBuild {
   readonly #add = (hash: number, { logOffset, storeTimestamp }: ScannedRecord): void => {
     const { gap, index } = this.#parts;
     let file = this.#files.at(-1);
-    // A slice is read again after an error.
+    // Skip records that are indexed already, because a slice is read again after an error.
     if (file !== undefined && logOffset < file.endOffset) return;
     if (file === undefined || file.isFull) {
       file = index.addBefore(gap.end ?? 0);
@@ -156,7 +153,7 @@ export class IndexBuild {
     file.put(hash, logOffset, storeTimestamp);
   };
 
-  /** Makes the file durable. Its header comes last, because it says that the rest is there. */
+  /** Makes the file durable. The header is written last, because it declares the rest complete. */
   #finishFile(file: IndexFile): void {
     const { files } = this.#parts;
     if (!files.disk.exists(file.path)) {

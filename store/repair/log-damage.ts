@@ -15,8 +15,8 @@ export class LogDamage {
   }
 
   /**
-   * Walks over the records that have a byte in [from, end). Returns the start of the first damaged
-   * record, or else the end of the last record. `from` may be any offset.
+   * Checks the records that overlap [from, end). Returns the start of the first damaged record, or else
+   * the end of the last record. `from` need not be the start of a record.
    */
   findIntactEnd(from: number, end: number): number {
     let at = this.findEnd(from) ?? this.findBefore(from)?.end ?? this.#segments.startFor(from);

@@ -1,10 +1,11 @@
 /**
  * Reads the whole log again and again, slowly, so that damage is repaired while other brokers still
- * have a copy. It reads off the event loop and bypasses the page cache, one block at a time. Between
+ * have a copy. It reads in the background and bypasses the page cache, one block at a time. Between
  * blocks, `EntryCheck` compares the records with their queue entries.
  *
- * `gantry-scan` has the start of the file that the patrol has reached. The next process goes on there.
- * `gantry-scan` also tells a starting master that it has had a replica.
+ * `gantry-scan` has the start of the file that the patrol has reached. After a restart, the patrol
+ * continues with that file. The existence of `gantry-scan` also tells a starting master that it has had
+ * a replica.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { type Disk, type Runtime, readText, type Timer } from '../../runtime/mod.ts';
@@ -19,7 +20,7 @@ import type { LogRepair } from './log-repair.ts';
 
 const MIB = 1024 * 1024;
 const BLOCK_BYTES = MIB / 2;
-/** Larger records are read by the repair, because their size may be the damage. */
+/** Larger records are left to the repair, because their size field may be what is damaged. */
 const BLOCK_BYTES_MAX = 8 * MIB;
 /** A pause lasts as long as reading this many bytes, so that a small log is not read all the time. */
 export const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
@@ -49,7 +50,7 @@ export class LogPatrol {
   readonly #record = new ScannedRecord();
   /** Where the next record begins. */
   #position = 0;
-  /** A pass ends where the log ended when it began; 0 between two passes. */
+  /** The end of the current pass: where the log ended when the pass began. 0 between two passes. */
   #end = 0;
   #block: Buffer | undefined;
   /** The size of the next record, if the last block was too small for it. */
@@ -74,11 +75,11 @@ export class LogPatrol {
     if (options.scanBytesPerSecond > 0) this.#pauseFor(PAUSE_BYTES.atStart);
   }
 
-  /** The log is cut at `offset`. */
+  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     this.#position = Math.min(this.#position, offset);
     this.#end = Math.min(this.#end, offset);
-    // A running read has old bytes.
+    // Drop the block, because a running read would return bytes from before the cut.
     this.#block = undefined;
     this.#entries.forget();
   }
@@ -154,7 +155,7 @@ export class LogPatrol {
     return this.#position > from || isLarger || this.#settleRecord(block);
   }
 
-  /** If the page cache has the record intact, only the disk's copy is damaged, and it is written again. */
+  /** Handles a damaged record. If the page cache still has it intact, writes it to the disk again. */
   #settleRecord(block: Buffer): boolean {
     const { log } = this.#parts;
     const from = this.#position;

@@ -2,8 +2,9 @@
  * Verifies what readers get from the log's files, and replaces damaged records with the copies that
  * other brokers have. Readers wait meanwhile. One repair runs at a time.
  *
- * If no broker has a copy, a record with an intact body is used as it is, and any other record is lost.
- * But a read error may be temporary, so readers get that error, as on a broker without replicas.
+ * If no broker has a copy, a record with an intact body is used as it is, and any other damaged record
+ * is lost. But a read error may be temporary, so readers get that error, as on a broker without
+ * replicas.
  */
 import { RECORD, RECORD_BYTES_MIN, SEAL_BYTES, viewOf } from '../../protocol/mod.ts';
 import type { Clock, Log } from '../../runtime/mod.ts';
@@ -21,22 +22,22 @@ import type { TruncationArchive } from '../log/truncation-archive.ts';
 import { LogDamage } from './log-damage.ts';
 import { encodePadding } from './padding.ts';
 
-/** Longer than the time that one repair waits for an absent broker. */
+/** Maximum wait for a repair. It is longer than the time that a repair waits for an absent broker. */
 export const REPAIR_MS_MAX = 90_000;
-/** Beyond this, the oldest failure is forgotten, and tried again when it is read. */
+/** Maximum number of failed repairs to remember. A forgotten part is tried again when it is read. */
 const FAILURES_MAX = 1000;
-/** Copies are written when there are this many bytes of them. */
+/** Fetched copies are written once they add up to this many bytes. */
 const RUN_BYTES = 1024 * 1024;
 /** Two different records that were stored at the same offset differ in more bytes than this. */
 const CHANGED_BYTES_MAX = 2;
 
 export interface WantedRecord {
   readonly offset: number;
-  /** For the blank record at the end of a file, a copy has only the size and the magic number. */
+  /** Checks a copy. The copy of a blank record has only the size and the magic number. */
   isValid(copy: Buffer): boolean;
-  /** Whether the damaged bytes still show that they were this record. */
+  /** Whether the damaged bytes are still recognizable as the record in `copy`. */
   resembles(copy: Buffer): boolean;
-  /** The intact bytes of records around the damage. A log with the same bytes has the right copy. */
+  /** Intact records around the damage. A broker whose log has the same bytes has the right copy. */
   findWitnesses(copy: Buffer): { readonly offset: number; readonly bytes: Buffer }[];
 }
 
@@ -57,17 +58,17 @@ export class LogRepair {
   readonly #parts: LogRepairParts;
   readonly #damage: LogDamage;
   readonly #reader: RecordReader;
-  /** The ends of the parts that could not be repaired, by their starts. */
+  /** The parts that could not be repaired, as a map from start to end. */
   readonly #failures = new Map<number, number>();
   readonly #record = new ScannedRecord();
-  /** Records before this offset are older than this process, or may be damaged. */
+  /** Records before this offset are always verified: they predate this process, or may be damaged. */
   #suspectEnd: number;
-  /** Where the log was cut during the running repair. Other records may be there now. */
+  /** The offset at which the log was cut during the running repair. New records may follow it. */
   #cutAt = Number.POSITIVE_INFINITY;
   /** Undefined before the broker has joined its group, and after the store has closed. */
   source: RecordSource | undefined;
   isRunning = false;
-  /** Where a replica has last asked for the log. */
+  /** The log offset that a replica has asked for last. */
   neededAt = -1;
   readonly counts = { found: 0, repairedBytes: 0 };
 
@@ -84,7 +85,7 @@ export class LogRepair {
     return !this.isRunning && (this.source !== undefined || !this.#parts.log.segments.hasCopies);
   }
 
-  /** The bytes of the log that are known to be damaged, and for which no broker had a copy. */
+  /** Number of bytes of the log that are known to be damaged, and of which no broker had a copy. */
   get lostBytes(): number {
     const { minOffset } = this.#parts.log;
     const add = (sum: number, [from, end]: [number, number]): number =>
@@ -92,7 +93,7 @@ export class LogRepair {
     return [...this.#failures].reduce(add, 0);
   }
 
-  /** The first damaged part with a byte in [from, end). It ends where intact records go on. */
+  /** The first damaged part that overlaps [from, end). It ends at the next intact record. */
   findDamage(from: number, end: number): { from: number; end: number } | undefined {
     const { segments } = this.#parts.log;
     const at = this.#damage.findIntactEnd(from, end);
@@ -101,7 +102,7 @@ export class LogRepair {
     return { from: at, end: this.#damage.findAfter(at, fileEnd)?.start ?? fileEnd };
   }
 
-  /** Returns false if these bytes are intact or lost. Otherwise the caller must wait and read again. */
+  /** Repairs these bytes if needed, and returns true: read again later. False if intact or lost. */
   request(offset: number, bytes = 1): boolean {
     const end = this.#clip(offset, bytes);
     const at = this.findSettledEnd(offset, end);
@@ -120,7 +121,7 @@ export class LogRepair {
     return false;
   }
 
-  /** The start of the first damage in [from, end) that is not given up; else the end of a record. */
+  /** The start of the first damage in [from, end) that may still be repaired; else a record's end. */
   findSettledEnd(from: number, end: number): number {
     let at = from;
     while (at < end) {
@@ -138,26 +139,26 @@ export class LogRepair {
     );
   }
 
-  /** Records before `end` may be damaged. */
+  /** Notes that the records before `end` may be damaged. */
   suspect(end: number): void {
     this.#suspectEnd = Math.max(this.#suspectEnd, end);
   }
 
-  /** The log is cut at `offset`. */
+  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     this.#cutAt = Math.min(this.#cutAt, offset);
     for (const [from, end] of this.#failures) if (end > offset) this.#failures.delete(from);
   }
 
-  /** Whether the record at `offset` comes from a disk, and another broker may have it. */
+  /** Whether to verify the record: it comes from the disk, and another broker may have a copy. */
   shouldVerify(offset: number): boolean {
     const { log } = this.#parts;
     return log.segments.hasCopies && (offset < log.tailStart || offset < this.#suspectEnd);
   }
 
   /**
-   * Like `shouldVerify`, but not for what this process has written so recently that the page cache
-   * should still have it. Verifying would double the cost of such a pull.
+   * Like `shouldVerify`, but false for records that this process wrote so recently that they should
+   * still be in the page cache. Verifying them would double the cost of the pull.
    */
   shouldVerifyPull(offset: number): boolean {
     const { log, options } = this.#parts;
@@ -165,7 +166,7 @@ export class LogRepair {
     return offset < this.#suspectEnd || offset < log.writtenEnd - options.readLimits.memoryBytes;
   }
 
-  /** Like `RecordReader.find`, but only a record that may be used. If there is none, see `request`. */
+  /** Like `RecordReader.find`, but returns only a usable record. If there is none, call `request`. */
   findRecord(offset: number, memory?: Buffer): Buffer | undefined {
     try {
       const record = this.#reader.find(offset, memory);
@@ -177,7 +178,9 @@ export class LogRepair {
     }
   }
 
-  /** A record that waits for its repair counts as the newest, so that nothing expires by its time. */
+  /**
+   * A record's store time. A record under repair counts as the newest, so that nothing expires by it.
+   */
   readonly storeTimeOf = (offset: number): number | undefined => {
     const timeMs = this.#reader.storeTimeOf(offset);
     const isSuspect =
@@ -186,8 +189,8 @@ export class LogRepair {
   };
 
   /**
-   * Whether the `records`, which were read at `offset`, may be used. If not, see `request`. An intact
-   * record that is not of `topic` shows that its queue entry has changed.
+   * Whether the `records`, which were read at `offset`, may be used. If not, call `request`. An intact
+   * record of another topic than `topic` means that the queue entry is damaged.
    */
   verify(records: Buffer, offset: number, topic?: Buffer): boolean {
     const view = viewOf(records);
@@ -200,27 +203,27 @@ export class LogRepair {
       }
       if (this.request(offset + at)) return false;
       const isLost = this.#findFailureEnd(offset + at) !== undefined;
-      // The file is right, so a cached block may be wrong.
+      // The file is intact, so the damage may be in a cached block.
       if (!isLost) this.#parts.log.dropCaches();
       if (!isLost || !isWhole) return false;
     }
     return true;
   }
 
-  /** Call it when the read of a record has failed. Throws `error` unless the record waits for a repair. */
+  /** Call it after a failed read of a record. Throws `error` unless the record is being repaired. */
   requireRepair(error: unknown, offset: number): void {
     requireDiskError(error);
     if (!this.check(offset)) throw error;
   }
 
-  /** The end of the part of these bytes that can be repaired. */
+  /** The end of this range, limited to the part of the log that can be repaired. */
   #clip(offset: number, bytes: number): number {
     const { minOffset, segments, writtenEnd } = this.#parts.log;
     const isInside = segments.hasCopies && Number.isSafeInteger(offset) && offset >= minOffset;
     return isInside ? Math.min(offset + bytes, writtenEnd) : offset;
   }
 
-  /** Nothing follows the header of a blank record, so unreadable bytes there need no copy. */
+  /** Clears unreadable pages after the header of a blank record. They hold no data and need no copy. */
   #clearBlanks(from: number, end: number): void {
     const { log, logger } = this.#parts;
     const { segments } = log;
@@ -277,8 +280,8 @@ export class LogRepair {
   }
 
   /**
-   * Replaces the damaged records from `from` on; returns their end. It writes them together, because
-   * the system cannot change a part of a page that it cannot read.
+   * Replaces the damaged records from `from` on, and returns their end. It writes them together,
+   * because the system cannot write to a part of an unreadable page.
    */
   async #copyRun(from: number): Promise<number> {
     const { log } = this.#parts;
@@ -298,14 +301,14 @@ export class LogRepair {
     }
     if (end === from || !this.#isInLog(written, end - written)) return written;
     const rest = Buffer.concat(copies);
-    // Nothing follows a blank record or the end of the log.
+    // No data follows a blank record or the end of the log, so the rest of the page can be zeroed.
     const isLast = end === fileEnd || end === log.writtenEnd;
     const pageEnd = Math.min(fileEnd, Math.ceil((written + rest.length) / PAGE_BYTES) * PAGE_BYTES);
     log.rewrite(isLast ? Buffer.concat([rest], pageEnd - written) : rest, written);
     return end;
   }
 
-  /** Gives up a damaged part, unless an absent broker must have it. Returns whether it gave it up. */
+  /** Replaces lost records with padding, unless an absent broker must have them. True if it did. */
   #pad(from: number): boolean {
     const { clock, log, logger, options, truncationArchive } = this.#parts;
     const padding = !options.startsAsReplica && this.#isDamaged(from) && encodePadding(log, from);
@@ -318,7 +321,7 @@ export class LogRepair {
     return true;
   }
 
-  /** The damage may have begun earlier: a record that has lost its whole seal looks intact. */
+  /** Also repairs the record before the damage, which looks intact if it has lost its whole seal. */
   async #restoreSealBefore(offset: number): Promise<void> {
     const before = this.#isInLog(offset, 1) ? this.#damage.findBefore(offset) : undefined;
     if (before === undefined || before.isSealed) return;
@@ -339,15 +342,16 @@ export class LogRepair {
   }
 
   /**
-   * The record after the damage proves the copy, but may be missing or too new for the other brokers.
-   * The record before the damage is enough if the copy replaces nothing that looks like another record.
+   * Chooses the records that another log must share for its copy to be trusted. The record after the
+   * damage is proof, but it may be missing, or too new for the other brokers. The record before the
+   * damage is enough if the copy overwrites nothing that looks like a different record.
    */
   #findWitnesses(copy: Buffer, offset: number) {
     const { minOffset, segments, writtenEnd } = this.#parts.log;
     const witness = (record: ScannedRecord | undefined) => {
       if (record === undefined) return [];
       const { isSealed, logOffset, propertiesEnd, propertiesStart, size } = record;
-      // If a record has no seal, the damage may have begun in the properties of that record.
+      // Leave out the properties of a record without a seal, because the damage may have begun in them.
       const sureBytes = isSealed ? size : size - (propertiesEnd - propertiesStart);
       return [{ offset: logOffset, bytes: segments.salvage(logOffset, sureBytes) }];
     };
@@ -364,7 +368,9 @@ export class LogRepair {
     return [...after, ...witness(before)];
   }
 
-  /** Two things identify a record: its seal, and its first fields with their checksum and times. */
+  /**
+   * Compares the two things that identify a record: its seal, and its first fields (checksum, times).
+   */
   #resembles(copy: Buffer, offset: number): boolean {
     const own = this.#parts.log.segments.salvage(offset, copy.length);
     const view = viewOf(copy);

@@ -1,6 +1,7 @@
 /**
- * A replica takes only valid records, so it cannot copy past a lost record. Padding replaces the lost
- * record: a rolled-back record of the journal, which is in no queue, or a blank at the end of a file.
+ * A replica takes only valid records, so it cannot copy past a lost record. So the lost record is
+ * replaced with padding. Padding is a rolled-back journal record, which is in no queue, or a blank
+ * record at the end of a file.
  */
 import {
   encodeRecord,
@@ -14,7 +15,7 @@ import type { CommitLog } from '../log/commit-log.ts';
 import { writeBlank } from '../log/entry-layout.ts';
 import { LogScan } from '../log/log-scan.ts';
 
-/** A person should look at larger damage. */
+/** Larger damage is not padded, because a person should look at it. */
 const BYTES_MAX = 8 * 1024 * 1024;
 const NO_HOST = { address: Buffer.alloc(4), port: 0 };
 
@@ -30,7 +31,7 @@ export function encodePadding(
 ): Buffer | undefined {
   const scan = new LogScan(segments);
   const next = scan.findNext(from, writtenEnd);
-  // The padding takes its time from the next record. A master soon writes a record for its replica.
+  // The padding needs the next record's store time. If there is none, a master soon writes one.
   if (next === undefined || next === from || next - from > BYTES_MAX) return undefined;
   const damaged = Buffer.alloc(segments.rangeAt(from, next - from).bytes);
   const storeTimestamp = scan.find(next)?.storeTimestamp;

@@ -1,9 +1,9 @@
 /**
  * Rebuilds damaged queue entries from the log, in the background. The damaged range cannot be read
- * meanwhile; pulls that wait there are woken when it is repaired.
+ * meanwhile. Pulls that wait for it are woken after the repair.
  *
- * The log is scanned from the last valid entry before the damage to the first valid one after it,
- * for all damaged queues at once, some MiB at a time.
+ * The log is scanned from the last valid entry before the damage to the first valid one after it, for
+ * all damaged queues at once, some MiB at a time.
  */
 
 import { PropertyScan } from '../../protocol/mod.ts';
@@ -74,7 +74,7 @@ export class QueueRepair {
     if (this.#timer === undefined) this.#arm(0);
   }
 
-  /** Starts the repair again for all damaged queues. Needed when queues have changed during it. */
+  /** Restarts the repair of all damaged queues. Call it if queues have changed during the repair. */
   restart(): void {
     for (const { queue } of this.#ranges.values()) this.#waiting.add(queue);
     this.#ranges.clear();
@@ -106,7 +106,7 @@ export class QueueRepair {
   #step(): void {
     for (const [key, { bounds, queue }] of this.#ranges) {
       if (!queue.isRemoved && queue.damagedEnd >= bounds.end) continue;
-      // The topic was deleted, or its queue restarted: what the scan has found is void.
+      // The topic was deleted, or its queue restarted, so discard what the scan has found.
       this.#ranges.delete(key);
       this.#waiting.add(queue);
     }
@@ -142,7 +142,7 @@ export class QueueRepair {
   }
 
   readonly #visit = (record: ScannedRecord): void => {
-    // Adding this record now would mark the damaged records before it as lost.
+    // Wait for the log repair. Adding this record now would mark earlier damaged records as lost.
     if (this.#parts.logRepair.isRunning) return;
     const { buffer, topicStart, topicEnd, queueId, sysFlag } = record;
     if (!hasQueueOffset(sysFlag) || isBatch(sysFlag)) return;
@@ -210,7 +210,7 @@ export class QueueRepair {
     };
   }
 
-  /** The log offset of an entry's message, if the log has that message there. */
+  /** The log offset in an entry, if the log has the entry's message at that offset. */
   #findRecord(queue: SimpleQueue, offset: number): number | undefined {
     if (offset < queue.firstEntry || offset >= queue.maxOffset) return undefined;
     const run = new QueueEntries();
@@ -229,7 +229,7 @@ export class QueueRepair {
   }
 }
 
-/** Lets a scan begin the repair of the log. Messages that cannot be read never count as lost. */
+/** Scan options that request a repair of any damage. Unreadable messages never count as lost. */
 export function repairingScan({ log, logger, logRepair }: QueueRepairParts): ScanOptions {
   return {
     rejectsChanged: (offset) => logRepair.request(offset),

@@ -20,7 +20,7 @@ export class RecordKeys {
   #topic: StoredTopic = topicNamed('');
 
   constructor() {
-    // Tags codes are not used, so neither are delays.
+    // The delay levels are only needed for tags codes, which are not used here.
     const options = { isIndexed: true, delayLevelsMs: [] };
     this.#requests = new DispatchRequests({ pending: this.#pending }, options);
   }
@@ -45,7 +45,7 @@ export class RecordKeys {
   }
 }
 
-/** A handle that is used for the topic's name alone. */
+/** A topic handle that provides only the topic's name. */
 function topicNamed(name: string): StoredTopic {
   return new StoredTopic(name, () => {
     throw new AssertionError(`Expected no queue of ${name} to be opened`);

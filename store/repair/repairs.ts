@@ -51,13 +51,13 @@ export class Repairs {
     else this.#simple.request(queue as SimpleQueue, first, end);
   }
 
-  /** Starts all repairs again. Needed when queues have changed during them. */
+  /** Restarts all repairs. Call it if queues have changed during a repair. */
   restart(): void {
     this.#simple.restart();
     this.#batches.restart();
   }
 
-  /** The log is cut at `offset`. */
+  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     for (const part of [this.log, this.patrol, this.skipped]) part.forgetFrom(offset);
   }

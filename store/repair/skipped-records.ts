@@ -1,7 +1,8 @@
 /**
- * Requests the repair of damage that a start has found. A later message shows that its queue lacks an
- * entry. But if the damaged message was the last of its queue, only the repaired record shows the gap.
- * Until the repair, a new message could get the same queue offset, so appends and checkpoints wait.
+ * Requests the repair of the damaged records that recovery has skipped. Usually a later message shows
+ * that a queue lacks an entry. But if the damaged message was the last of its queue, only the repaired
+ * record shows the gap. Until the repair, a new message could get the same queue offset, so appends and
+ * checkpoints wait.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
@@ -14,7 +15,7 @@ import type { Queues } from '../queues/queues.ts';
 import { type LogRepair, REPAIR_MS_MAX } from './log-repair.ts';
 
 const CHECK_MS = 20;
-/** After this time, the remains of a damaged record are trusted. */
+/** If no repair has come after this time, the readable fields of a damaged record are trusted. */
 const HOLD_MS = 2000;
 const RECORD_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -30,7 +31,7 @@ export class SkippedRecords {
   readonly #repair: LogRepair;
   readonly #timer: Timer | undefined;
   #ranges: readonly LogRange[];
-  /** Whether the next offsets of the queues are not known yet. */
+  /** Whether appends must wait, because the next offsets of the queues are not known yet. */
   holdsAppends: boolean;
 
   constructor(parts: SkippedRecordsParts, repair: LogRepair) {
@@ -56,12 +57,12 @@ export class SkippedRecords {
     });
   }
 
-  /** Whether another broker may still bring a skipped record. */
+  /** Whether another broker may still supply a skipped record. */
   get areOpen(): boolean {
     return this.#ranges.length > 0 && this.#parts.log.segments.hasCopies;
   }
 
-  /** The log is cut at `offset`. */
+  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     this.#ranges = this.#ranges
       .filter(({ from }) => from < offset)
@@ -79,7 +80,7 @@ export class SkippedRecords {
     const { from, end } = range;
     if (this.#repair.request(from, end - from)) return;
     new LogScan(this.#parts.log.segments).run(from, this.#add, { until: end, validEnd: end });
-    // Consumers may have seen a lost message.
+    // Keep the queue offset of a lost message in use, because consumers may have seen the message.
     this.#addRemains(range);
     this.#ranges = rest;
   }
@@ -89,12 +90,12 @@ export class SkippedRecords {
     if (record !== undefined) this.#add(record);
   }
 
-  /** The record that fills the range, if its lengths fit each other. */
+  /** The damaged record that fills the range, if its length fields are consistent. */
   #findRemains({ from, end }: LogRange): ScannedRecord | undefined {
     const bytes = this.#parts.log.segments.salvage(from, Math.min(end - from, RECORD_BYTES_MAX));
     const record = new ScannedRecord();
     const size = record.read(bytes, viewOf(bytes), 0, bytes.length);
-    // If the body is damaged, the other fields are probably not.
+    // If the damage is in the body, the other fields are probably intact.
     record.isChanged &&= size > 0;
     return record.propertiesEnd === end - from ? record : undefined;
   }
@@ -103,7 +104,7 @@ export class SkippedRecords {
     const { queues } = this.#parts;
     const { buffer, logOffset, queueId, queueOffset, sysFlag, topicEnd, topicStart } = record;
     const topic = buffer.toString('utf8', topicStart, topicEnd);
-    // The damage may be in the topic name or the queue id.
+    // Trust only a known queue, because the damage may be in the topic name or the queue id.
     const isKnown = () => queues.names.has(topic) && queues.storedIds(topic).has(queueId);
     if (!hasQueueOffset(sysFlag) || (record.isChanged && !isKnown())) return;
     const queue = queues.topic(topic).queue(queueId);

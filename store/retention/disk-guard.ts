@@ -1,23 +1,23 @@
 /**
  * Watches disk usage. Above one level, files are removed early; above another, messages are refused.
  * Messages are also refused after a failed write, until there is space again. The space above the
- * second level is a reserve for the records without which consumers cannot go on.
+ * second level is a reserve for the records that consumers need to make progress.
  *
  * Log, queues and index may be on different disks. The fullest disk decides: removing messages frees
  * space on all three, and a message needs space on each. A log with several folders has room while one
  * folder has room and the current file can grow. If only the current file cannot grow, messages are
- * refused but none is removed: the oldest files may all be on other disks.
+ * refused but no message is removed, because the oldest files may all be on other disks.
  */
 import type { Disk, DiskError, DiskSpace, Log } from '../../runtime/mod.ts';
 import type { LogFolders } from '../files/log-folders.ts';
 import type { StoreFolders } from '../files/store-files.ts';
 
-/** Above this used share, the reserve is used up. */
+/** Above this used share of the disk, the reserve is used up too. */
 const RESERVE_END_RATIO = 0.98;
-/** The free room ends this far below a level. The log's margin is larger, for the minimums. */
+/** The room for tenants ends this far below a level. The log has more margin, for their minimums. */
 const MARGIN = { usual: 0.03, logToRefusals: 0.08 };
 
-/** Used shares of the disk, between 0 and 1. */
+/** The levels, as used shares of the disk between 0 and 1. */
 export interface DiskLevels {
   /** Above this, expired files are removed at any hour. */
   readonly cleanRatio: number;
@@ -46,11 +46,11 @@ export class DiskGuard {
   #hasFailed = false;
   #ratio = 0;
   #cleaningRatio = 0;
-  /** The end of the log, once it is open. */
+  /** Returns the end of the log. It is set once the log is open. */
   logEnd: (() => number) | undefined;
-  /** Whether tenants have shares of the disk. Nothing is then removed before it has expired. */
+  /** Whether tenants have shares of the disk. If so, nothing is removed before it has expired. */
   isShared = (): boolean => false;
-  /** See `keepWaitingMessages` of the retention. */
+  /** See `Retention.keepWaitingMessages`. */
   lendsToCopies = false;
 
   constructor(
@@ -66,7 +66,6 @@ export class DiskGuard {
     this.levels = levels;
   }
 
-  /** Whether appends must be refused. */
   get isFull(): boolean {
     return this.#isFull;
   }
@@ -106,18 +105,18 @@ export class DiskGuard {
     return { log, queues, index, fullest };
   }
 
-  /** The used share from which sends are about to be refused. */
+  /** The used share at which the disk counts as nearly full, a little before sends are refused. */
   get nearlyFullRatio(): number {
     return this.levels.refuseRatio - MARGIN.usual;
   }
 
-  /** The room that can be divided: on all disks of the log, and for entries of queues and index. */
+  /** The room to divide among tenants: for the log on all its disks, and for queues and index. */
   measureRoom(): Record<'entries' | 'log', DiskSpace> {
     const { index, log, queues } = this.#folders;
     const { cleanForciblyRatio, refuseRatio } = this.levels;
     const level = Math.min(cleanForciblyRatio - MARGIN.usual, refuseRatio - MARGIN.logToRefusals);
     const rooms = (this.#spread?.writable ?? [log]).map((folder) => this.#roomOf(folder, level));
-    // Folders with the same figures may be on one disk.
+    // Count folders with equal sizes and free space once, because they may be on the same disk.
     const disks = [
       ...new Map(rooms.map((one) => [`${one.totalBytes} ${one.freeBytes}`, one])).values(),
     ];
@@ -146,7 +145,7 @@ export class DiskGuard {
     else this.#log.info('Disk has space again: messages are accepted', facts);
   }
 
-  /** A write failed: refuse messages until the next check finds space. */
+  /** Call it when a write has failed. Messages are refused until a check finds space. */
   onFailure(error: DiskError): void {
     if (!this.#isFull) {
       this.#log.error('Cannot write to the store: messages are refused', { error });
@@ -166,7 +165,7 @@ export class DiskGuard {
     return writable.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
   }
 
-  /** The disk of the file that is being written, if the disk fills up before that file does. */
+  /** The disk of the current log file, if the disk will be full before the file is. */
   #findBlockedLog(): StoreDisk | undefined {
     const written = this.logEnd && this.#spread?.findCurrentFile(this.logEnd());
     if (written === undefined) return undefined;
@@ -175,7 +174,7 @@ export class DiskGuard {
     return isBlocked ? disk : undefined;
   }
 
-  /** A folder that does not exist yet will be on its parent's disk. */
+  /** Measures a folder's disk. If the folder does not exist yet, measures its parent's disk. */
   #measure(folder: string): StoreDisk {
     let there = folder;
     while (there !== '' && !this.#disk.exists(there)) {

@@ -1,6 +1,6 @@
 /**
- * Keeps the store within its disk: checks the disk and removes expired files from time to time, and
- * more often while the disk refuses writes.
+ * Keeps the disk from filling up: checks the disk and removes expired files from time to time, and more
+ * often while the disk refuses writes.
  */
 
 import type { Clock, DiskError, Runtime, Timer } from '../../runtime/mod.ts';
@@ -24,7 +24,7 @@ export class Housekeeping {
   readonly #cleaning: Timer;
   #probe: Timer | undefined;
 
-  /** `keepFrom`: the log from this offset on must stay. */
+  /** `keepFrom` returns the offset from which the log must be kept. */
   constructor(parts: HousekeepingParts, keepFrom: () => number) {
     const { guard, options, runtime } = parts;
     const { clock, log: logger } = runtime;
@@ -52,7 +52,7 @@ export class Housekeeping {
     }
   }
 
-  /** The disk refused a write: messages are refused until a check finds space. */
+  /** Call it when a write has failed. Messages are refused until a check finds space. */
   onFailure(error: DiskError): void {
     const { guard } = this.#parts;
     guard.onFailure(error);
@@ -70,7 +70,7 @@ export class Housekeeping {
     this.#parts.expiry.save();
   }
 
-  /** After a quiet time, the system may have dropped the pages that the next message changes. */
+  /** Reloads the pages that the next message changes. An idle system may drop them from its cache. */
   #keepCached(): void {
     const { cold, index, log } = this.#parts;
     cold.loads([...log.listRanges(), ...(index?.listRanges() ?? [])], () => undefined);

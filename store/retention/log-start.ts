@@ -1,7 +1,8 @@
 /**
- * Knows where the log must begin, so that a start notices missing first files that no master has given
- * up. The extents record the start, but only together with a checkpoint. `gantry-log-start` has it from
- * the first moment, in 20 digits. The extents have priority, because older versions update only them.
+ * Records where the log must begin, so that startup notices first files that are missing although no
+ * master has removed them. The extents record the start too, but only together with a checkpoint.
+ * `gantry-log-start` always has it, in 20 digits. The extents have priority, because older versions
+ * update only the extents.
  */
 import { type Disk, readText } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
@@ -19,7 +20,7 @@ export class LogStart {
   readonly #disk: Disk;
   readonly #path: string;
   #noted: number | undefined;
-  /** When the store was opened, its log began later than it should, or the right start was unknown. */
+  /** Whether the log began later than it should at startup, or its correct start was unknown. */
   readonly wasMissing: boolean;
 
   constructor(disk: Disk, folder: string, found: FoundLog) {
@@ -31,14 +32,14 @@ export class LogStart {
     this.note(found.segments.start);
   }
 
-  /** Call it before the log begins at `start`. */
+  /** Records the new start. Call it before the log is changed to begin at `start`. */
   note(start: number): void {
     if (start === this.#noted) return;
     try {
       writeText(this.#disk, this.#path, String(start).padStart(20, '0'), start > 0);
       this.#noted = start;
     } catch (error) {
-      // A full disk must not prevent a removal.
+      // Ignore the error, because a full disk must not prevent the removal of files.
       requireDiskError(error);
     }
   }
@@ -47,7 +48,7 @@ export class LogStart {
     const { log } = extents;
     if (log !== undefined && log.end > log.start) return extents.lacksFirstFiles(start);
     if (!checkpoint.isWhole) return start > (this.#noted ?? 0);
-    // Without an own crash, RocketMQ may have used the store since, with its own retention.
+    // Unless Gantry itself crashed, RocketMQ may have used the store since and removed expired files.
     return wasOwnCrash && start > (this.#noted ?? start);
   }
 }

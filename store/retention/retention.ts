@@ -1,14 +1,14 @@
 /**
- * Removes expired data: first files of the log, then the parts of queues and index that point to
- * them.
+ * Removes expired data: first the oldest files of the log, then the parts of queues and index that
+ * point to them.
  *
- * A file has expired when its last message is older than the retention time. The store time of the
- * next file's first message shows that. (RocketMQ uses the modification time of the file, which
- * changes when the store is copied.) The file being written is never removed.
+ * A file has expired when its last message is older than the retention time. The store time of the next
+ * file's first message shows that. (RocketMQ uses the modification time of the file, which changes when
+ * the store is copied.) The file being written is never removed.
  *
- * An expired file stays while somebody still needs its messages: delayed ones that are not yet due,
- * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) When the
- * disk fills up, the file is removed anyway, and a warning says who needed it.
+ * An expired file stays while somebody still needs its messages: delayed messages that are not yet due,
+ * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) When the disk
+ * fills up, the file is removed anyway, and a warning says who needed it.
  *
  * A pass only proposes what to remove. The owner of the store decides (`onProposal`).
  *
@@ -59,21 +59,21 @@ export interface RetentionHold {
   readonly name: string;
   /** The log offset of the oldest message that it needs; infinite if there is none. */
   readonly neededFrom: () => number;
-  /** Its messages have a longer retention time, so only `mayCleanForcibly` removes them early. */
+  /** Whether the hold is a longer retention time. Only `mayCleanForcibly` overrides it. */
   readonly delaysExpiry?: boolean;
-  /** Even a full disk does not remove the messages of this hold. */
+  /** Whether the messages of this hold stay even if the disk is full. */
   readonly isFirm?: boolean;
-  /** The hold ends by itself, when its messages have been delivered or written again. */
+  /** Whether the hold ends by itself, once its messages have been delivered or written again. */
   readonly endsByItself?: boolean | undefined;
-  /** A client can make the hold last for ever, so files kept only by it count as free room. */
+  /** Whether a client can keep the hold for ever. Files that only it keeps count as free room. */
   readonly isOpenEnded?: boolean | undefined;
 }
 
-/** Where the log could begin. */
+/** How much of the log's beginning could be removed. */
 export interface RemovalProposal {
   /** The files before this offset have expired, and nobody needs them. */
   readonly expiredEnd: number;
-  /** The files before this offset should go because the disk fills up; 0 if it does not. */
+  /** The files before this offset should be removed because the disk is filling up; otherwise 0. */
   readonly forcedEnd: number;
 }
 
@@ -99,16 +99,16 @@ export interface RetentionParts {
 export class Retention {
   readonly #parts: RetentionParts;
   readonly #users: RetentionHold[] = [];
-  /** The hold that needs the oldest file, which has expired. */
+  /** The hold that keeps the oldest file although the file has expired. */
   #keptFor: RetentionHold | undefined;
   options: RetentionOptions;
-  /** Called in each pass. A store by itself removes all that it proposes. */
+  /** Called in each pass. By default, everything that is proposed is removed. */
   onProposal = ({ expiredEnd, forcedEnd }: RemovalProposal): void =>
     this.removeBefore(Math.max(expiredEnd, forcedEnd), forcedEnd > 0);
   readonly #notForced: SampledWarning;
   #isStopped = false;
   #isCorrecting = false;
-  /** The current pass over the queues had a failure; the next pass repeats it. */
+  /** Whether the current pass over the queues had a failure. If so, the pass is repeated. */
   #hasFailed = false;
   #timer: Timer | undefined;
   #failures = 0;
@@ -127,15 +127,17 @@ export class Retention {
     return this.#failures;
   }
 
-  /** While `isShared`, no unexpired message is removed, and no compaction fills the disk. */
+  /**
+   * While `isShared` returns true, no unexpired message is removed, nor may compaction fill the disk.
+   */
   shareDisk(isShared: () => boolean): void {
     this.#parts.guard.isShared = isShared;
   }
 
   /**
-   * For a disk that is small for the retention time. While `isOn`, a full disk keeps the files of
-   * waiting messages, and their deliveries may use the reserve. If that is not enough, the files are
-   * removed.
+   * An option for disks that are too small for the retention time. If `isOn`, files with waiting
+   * messages are kept even on a full disk, and delivering these messages may use the reserve. If the
+   * reserve is not enough, the files are removed.
    */
   keepWaitingMessages(isOn: boolean): void {
     this.#parts.guard.lendsToCopies = isOn;
@@ -146,9 +148,7 @@ export class Retention {
     this.#users.push(user);
   }
 
-  /**
-   * One pass. `isRequested`: an administrator requested it, so expired files are removed at any hour.
-   */
+  /** Makes one pass. If an administrator has requested it, expired files are removed at any hour. */
   run(isRequested = false): void {
     const { guard } = this.#parts;
     const { cleanForciblyRatio, cleanRatio } = guard.levels;
@@ -199,7 +199,7 @@ export class Retention {
     const { starts } = log.segments;
     let [low, high] = [0, starts.length - 1];
     let neededFrom: number | undefined;
-    // Mostly not even the first file has expired.
+    // Check the first file first, because usually not even that file has expired.
     for (let next = 1; low < high; next = Math.ceil((low + high) / 2)) {
       const end = starts[next] as number;
       const hasExpired = end < log.writtenEnd && end <= keepFrom() && this.#hasExpired(end);
@@ -216,7 +216,7 @@ export class Retention {
   #propose(isForcible: boolean): RemovalProposal | undefined {
     const { cleaningRatio, levels } = this.#parts.guard;
     const removed = this.#attempt(() => this.#removeArchived(isForcible)) ?? 0;
-    // Archived parts of the log go first. If that frees space, no message is removed yet.
+    // Archived parts of the log are removed first. If that frees space, no message is removed yet.
     if (isForcible && removed > 0) return undefined;
     const isTight = cleaningRatio > Math.min(levels.cleanForciblyRatio, levels.refuseRatio);
     return {
@@ -231,11 +231,11 @@ export class Retention {
       this.#hasExpired(next) &&
       !this.#users.some((it) => it.delaysExpiry && it.neededFrom() < next);
     if (!guard.isShared()) return this.#findEnd((next) => isForcible || isOver(next));
-    // Files that have counted as free room are removed first.
+    // First remove the files that were counted as free room.
     const expiredEnd = this.#findExpiredEnd();
     if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
     if (isForcible) this.#notForced.raise({ ratio: guard.ratio });
-    // The users of an expired file may have to write before they can release it.
+    // Remove held expired files only once sends are refused: their holders may have to write first.
     return guard.ratio >= guard.levels.refuseRatio ? this.#findEnd(isOver) : 0;
   }
 
@@ -255,7 +255,7 @@ export class Retention {
     try {
       while (log.segments.start < end) {
         logStart.note(end);
-        // The removal goes on after a failure: it may be what makes room.
+        // Go on even if this write fails, because the removal may be what makes room.
         this.#attempt(() => extents.noteLogStart(log.minOffset + log.segments.fileBytes));
         log.segments.removeFirst();
         removed++;
@@ -268,10 +268,10 @@ export class Retention {
     }
   }
 
-  /** The end of the first files for which `mayGo` is true. `mayGo` gets the end of each file. */
+  /** The end of the oldest files that may be removed. `mayGo` is asked with the end of each file. */
   #findEnd(mayGo: (next: number) => boolean): number {
     const { guard, keepFrom, log, lostFiles } = this.#parts;
-    // A firm hold may change whether copies are taken, so it is asked first.
+    // Ask the firm holds first, because they may change `guard.takesCopies`.
     const firmEnd = Math.min(
       ...this.#users.map((one) => (one.isFirm ? one.neededFrom() : Infinity)),
     );
@@ -298,7 +298,7 @@ export class Retention {
     return this.#parts.expiry.cutoffMs(this.options.reservedHours * HOUR_MS);
   }
 
-  /** Whether the file before `next` is still needed. Logs that once. */
+  /** Whether the file that ends at `next` is still needed. If so, logs that once. */
   #isKept(next: number, isRoom: boolean): boolean {
     const { logger } = this.#parts;
     const user = this.#users.find(({ neededFrom }) => neededFrom() < next);
@@ -332,7 +332,7 @@ export class Retention {
   #correctSome(rest: Generator<Step>, target: number): void {
     const goOn = (): void => this.#correctSome(rest, target);
     for (let count = 0; count < SLICE_QUEUES; count++) {
-      // If a disk error ends the iteration, this is undefined too.
+      // `step` is also undefined if a disk error has ended the iteration.
       const step = this.#attempt(() => rest.next().value as Step | undefined);
       if (step === undefined) {
         this.#isCorrecting = false;
@@ -371,10 +371,7 @@ export class Retention {
     this.#parts.extents.noteStart(queue);
   }
 
-  /**
-   * Returns the result of `action`, or undefined if the disk refuses; the next pass then tries
-   * again.
-   */
+  /** Returns the result of `action`, or undefined after a disk error. The next pass tries again. */
   #attempt<T>(action: () => T): T | undefined {
     try {
       return action();

@@ -1,6 +1,6 @@
 /**
- * Lets any number of waits share an `AbortSignal`. They get one listener on it, because Node 20 warns
- * of a leak from the eleventh listener on.
+ * Lets any number of waits share an `AbortSignal`. All of them share one listener, because Node 20
+ * warns of a leak if a signal has more than ten listeners.
  */
 
 const waitsBySignal = new WeakMap<AbortSignal, Set<() => void>>();

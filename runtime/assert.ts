@@ -1,6 +1,6 @@
 /**
- * Assertions. A failed one is a bug, never an external failure: only `containment.ts` may catch it
- * and continue.
+ * Assertions. A failed assertion is a bug, never an external failure: only `containment.ts` may catch
+ * it and continue.
  */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';

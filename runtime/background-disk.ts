@@ -1,16 +1,16 @@
 /**
- * The interface to work on many files by their paths, without blocking the caller. Even opening a
+ * The interface for working on many files by their paths, without blocking the caller. Even opening a
  * file waits for the disk if its folder is not cached, and so does a write to a part of a page.
  *
- * Callbacks are never called before the method returns. Calls may run in any order, so the caller
- * must not have two writes to one file running.
+ * Callbacks are never called before the method returns. Calls may run in any order, so the caller must
+ * not run two writes to the same file at once.
  */
 import type { DiskError } from './disk-error.ts';
 
 export interface FileWrite {
   /** The file and its folders are created if they are missing. */
   readonly path: string;
-  /** A shorter file is first grown to this size. */
+  /** If the file is shorter, it is first extended to this size. */
   readonly fileBytes: number;
   readonly position: number;
   /** Must not change until the write has ended. */
@@ -20,34 +20,36 @@ export interface FileWrite {
 export interface FileRange {
   readonly path: string;
   readonly position: number;
-  /** 0 for a folder: its list of names is loaded. */
+  /** Number of bytes. For a folder this is 0, and the folder's listing is loaded. */
   readonly bytes: number;
 }
 
 export interface RunningWrites {
   /**
-   * Blocks until the current write has ended, and begins no other. Returns what `done` would get;
-   * `done` is not called.
+   * Blocks until the current write has ended, and skips the rest. Returns the number of complete
+   * writes; `done` is not called.
    */
   stop(): number;
 }
 
 export interface Unsynced {
   readonly files: readonly string[];
-  /** Synced after the files. */
+  /** Folders to sync after the files. */
   readonly folders: readonly string[];
 }
 
-/** `mayRetry`: a path could not be opened. After any other error, written data may be lost. */
+/** `mayRetry` means that a path could not be opened. After any other error, data may be lost. */
 export type SyncDone = (error?: DiskError, mayRetry?: boolean) => void;
 
 export interface BackgroundDisk {
   /**
-   * Writes in order, up to the first failure. `done` gets the number of complete writes. The next write
-   * may be done in part; repeat it with a blocking call to learn the error.
+   * Writes in order, up to the first failure. `done` gets the number of complete writes. The failed
+   * write may be partly done; repeat it with a blocking call to get the error.
    */
   write(writes: readonly FileWrite[], done: (count: number) => void): RunningWrites;
-  /** Reads into the system's cache, so that blocking calls soon after it are quick. Ignores errors. */
+  /**
+   * Reads the ranges into the system's cache, so that later blocking reads are quick. Ignores errors.
+   */
   load(ranges: readonly FileRange[], done: () => void): void;
   /** Makes durable what was written before the call. Skips paths that no longer exist. */
   sync(unsynced: Unsynced, done: SyncDone): void;

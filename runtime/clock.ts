@@ -17,7 +17,9 @@ export interface Clock {
   wallMs(): number;
   /** Runs once, `delayMs` from now. */
   after(delayMs: number, run: () => void): Timer;
-  /** Runs every `periodMs`, first one period from now. A slow run delays the next, none pile up. */
+  /**
+   * Runs every `periodMs`, starting after one period. A slow run delays the next; runs never pile up.
+   */
   every(periodMs: number, run: () => void): Timer;
   /**
    * Runs once when all input that is ready in this turn of the event loop has been handled: the
@@ -25,8 +27,8 @@ export interface Clock {
    */
   endOfTurn(run: () => void): void;
   /**
-   * Stops the whole thread without using the processor, for times too short for a timer. Absent where
-   * time passes only between events, as in a simulation.
+   * Blocks the whole thread without using the processor, for waits too short for a timer. A simulated
+   * clock lacks this method, because its time passes only between events.
    */
   block?(durationMs: number): void;
 }
@@ -60,8 +62,8 @@ export function endOfTurn(clock: Pick<Clock, 'endOfTurn'>): Promise<void> {
 }
 
 /**
- * For work that goes on in parts: like `after(0)`, but without the idle millisecond that a timer of
- * Node takes. Not for polling, which would keep the processor busy.
+ * Runs the next part of a long task. Like `after(0)`, but without the idle millisecond of a Node timer.
+ * Do not use it for polling, which would keep the processor busy.
  */
 export function continueSoon(clock: Pick<Clock, 'endOfTurn'>, run: () => void): Timer {
   let isCancelled = false;

@@ -1,9 +1,9 @@
 /**
- * Wraps any `Connection`, also a simulated one, as a duplex stream of Node, for code that needs
- * streams: TLS and HTTP.
+ * Wraps any `Connection`, real or simulated, as a Node duplex stream, for code that needs streams: TLS
+ * and HTTP.
  *
- * Bounds: when a reader falls behind, the connection is paused. One write is under way at a time,
- * and `writableLength` counts the waiting bytes, as for a socket.
+ * Bounds: when a reader falls behind, the connection is paused. One write is under way at a time, and
+ * `writableLength` counts the waiting bytes, as for a socket.
  */
 import { Duplex } from 'node:stream';
 import type { Address, Connection, ConnectionEvents } from './network.ts';
@@ -33,7 +33,7 @@ export class ConnectionDuplex extends Duplex {
     this.#connection = connection;
   }
 
-  /** As for a socket. */
+  /** Like `Socket.ref`. */
   ref(): void {
     this.#connection.keepProcess?.(true);
   }
@@ -64,10 +64,7 @@ export class ConnectionDuplex extends Duplex {
     done();
   }
 
-  /**
-   * After `end` the connection closes by itself; destroying it could lose bytes that are on their
-   * way.
-   */
+  /** After `end`, lets the connection close by itself, as destroying it could lose unsent bytes. */
   override _destroy(error: Error | null, done: Done): void {
     if (error !== null || !this.#hasEnded) this.#connection.destroy();
     this.#onSent(error);

@@ -1,9 +1,9 @@
 /**
  * The boundary between bugs that a server survives and bugs that end it (ADR 37).
  *
- * While a request or a stored message is decoded, checked or read, the state is whole. So a bug
- * there is contained: only that piece of work fails. A bug inside `changeState` may leave half a
- * change. It becomes a `FatalError`, which nothing contains, and recovery repairs the state.
+ * While a request or a stored message is decoded, checked or read, the state is consistent. So a bug
+ * there is contained: only that piece of work fails. A bug inside `changeState` may leave a change half
+ * done. It becomes a `FatalError`, which ends the process, and recovery then repairs the state.
  */
 import { AssertionError } from './assert.ts';
 import { DiskError } from './disk-error.ts';
@@ -14,14 +14,14 @@ export class FatalError extends AssertionError {}
 
 export const CONTAINED = 'Contained an internal error: please report it';
 
-/** Expected conditions have classes of their own, with other names. */
+/** The names of errors that mean a bug. Expected failures have their own classes and names. */
 const BUG_NAMES = /^(?:Assertion|Range|Reference|Syntax|Type|URI)?Error$/;
-/** Matches the top frames of a stack. The first frame alone may be `assert` or a function of Node. */
+/** Matches the top frames of a stack. One frame is not enough: it may be `assert` or Node's code. */
 const PLACE = /(?:\n +at .{0,300}){1,4}/;
-/** Later kinds of errors are only counted. */
+/** Maximum number of different errors that are logged. Further errors are only counted. */
 const LOGGED_MAX = 1000;
 
-/** Runs a synchronous change. Decode and check all input before it. */
+/** Runs a synchronous change of state, in which a bug is fatal. Decode and check all input first. */
 export function changeState<T>(change: () => T): T {
   try {
     return change();
@@ -30,7 +30,7 @@ export function changeState<T>(change: () => T): T {
   }
 }
 
-/** What `changeState` throws for `error`. The hot path calls it directly, and needs no closure. */
+/** The error that `changeState` throws for `error`. Hot paths call it directly to avoid a closure. */
 export function failedChange(error: unknown): unknown {
   if (error instanceof FatalError) return error;
   if (error instanceof Error && !BUG_NAMES.test(error.name)) return error;
@@ -49,7 +49,7 @@ export class InternalErrors {
 
   /**
    * Counts `error`, and logs it once for each kind of `work` and place in the code. The caller then
-   * fails that work and goes on. A `FatalError` is thrown again; a `DiskError` is no bug.
+   * fails that work and goes on. A `FatalError` is thrown again. A `DiskError` does not count as a bug.
    */
   contain(work: string, error: unknown, facts?: Facts): void {
     if (error instanceof FatalError) throw error;

@@ -18,21 +18,21 @@ export interface OpenFile {
   readonly path: string;
   /** Writes all of `bytes` at `position`, growing the file if needed. Throws `DiskError`. */
   write(bytes: Buffer, position: number): void;
-  /** As `write` for several buffers in a row. */
+  /** Like `write`, for several consecutive buffers. */
   writeAll(buffers: readonly Buffer[], position: number): void;
-  /** Fills `into` from `position`; returns how many bytes there were, fewer only at the end. */
+  /** Fills `into` from `position`. Returns the bytes read, which are fewer only at the file's end. */
   read(into: Buffer, position: number): number;
-  /** As `read`, off the caller's thread: for slow reads. The file may be closed meanwhile. */
+  /** Like `read`, but on another thread, for slow reads. The file may be closed meanwhile. */
   readLater(into: Buffer, position: number, done: ReadDone): void;
   /**
-   * As `readLater`, but bypasses the page cache, which saves a copy and evicts no other files. That
-   * needs memory of `Disk.allocate`, a position at a multiple of 4 KiB and a file system that
-   * supports it; otherwise this is `readLater`.
+   * Like `readLater`, but bypasses the page cache, which saves a copy and evicts no other files. That
+   * needs memory from `Disk.allocate`, a position at a multiple of 4 KiB, and a file system that
+   * supports it. Otherwise this is the same as `readLater`.
    */
   readDirect(into: Buffer, position: number, done: ReadDone): void;
-  /** Calls back once everything written before the call survives a power cut. Never two at once. */
+  /** Calls `done` once all earlier writes are durable. Do not run two syncs of one file at once. */
   sync(done: (error?: DiskError) => void): void;
-  /** As `sync`, but blocks the caller: for starts, stops and metadata. */
+  /** Like `sync`, but blocks the caller. Use it for startup, shutdown and metadata. */
   syncNow(): void;
   /** Cuts the file, or grows it with zeros that take no space. */
   resize(bytes: number): void;
@@ -42,7 +42,7 @@ export interface OpenFile {
   close(): void;
 }
 
-/** As `df` counts: space reserved for root is neither free nor used, and not part of the total. */
+/** Disk space as `df` counts it: space reserved for root is not free, used or part of the total. */
 export interface DiskSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
@@ -53,7 +53,7 @@ export interface FolderEntry {
   readonly kind: 'file' | 'folder';
 }
 
-/** Held until released or until the process dies. */
+/** A lock on a folder. It is held until it is released or the process dies. */
 export interface FolderLock {
   release(): void;
 }
@@ -62,46 +62,47 @@ export interface FolderLock {
 export interface Disk {
   /** The size of the memory that the page cache may use. */
   readonly memoryBytes: number;
-  /** The used share of the heap for long-lived objects, including garbage. At 1 the process ends. */
+  /** The used share of the heap for long-lived objects, garbage included. At 1, the process dies. */
   measureHeap(): number;
   /** How many files and connections the process may have open; infinite if unknown. */
   readonly openFilesMax: number;
-  /** Changes at each start of the machine, after which unsynced data may be gone. Empty if unknown. */
+  /** An id that changes with each boot, after which unsynced data may be gone. Empty if unknown. */
   readonly bootId: string;
   /**
-   * Opens for reading and writing; `create` makes a missing file (its folder must exist). `read` opens
-   * only for reading, which also works on a read-only file system. If the file `replaced` exists, the
-   * group and other users can read the new file only if they can read `replaced`. The owner and the
-   * group themselves are not copied.
+   * Opens a file for reading and writing. The mode `create` creates a missing file in an existing
+   * folder. The mode `read` opens only for reading, which also works on a read-only file system. If the
+   * file `replaced` exists, the group and other users can read the new file only if they can read
+   * `replaced`. The file's owner and group are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
-  /** For work on many files, most of them on the disk of `folder`. Call it before the files change. */
+  /** Opens background I/O for files that are mostly on the disk of `folder`. Call it before writing. */
   openBackground(folder: string): BackgroundDisk;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;
   exists(path: string): boolean;
   /** The modification time of a file, in whole milliseconds. */
   modifiedMs(path: string): number;
-  /** Sorted by name; empty when the folder is missing. */
+  /** The folder's entries, sorted by name; empty if the folder is missing. */
   list(folder: string): FolderEntry[];
-  /** Makes the folder and those above it; `makeDurableFolder` also makes their names durable. */
+  /** Creates the folder and its missing parents. Use `makeDurableFolder` to make them durable too. */
   makeFolder(folder: string): void;
   /** Works only within one disk; otherwise throws `OtherDisk`. */
   rename(from: string, to: string): void;
-  /** Removes a file, or a folder with its content, off the caller's thread. A missing path is no error. */
+  /** Removes a file or a whole folder, on another thread. A missing path is not an error. */
   remove(path: string): Promise<void>;
   syncFolder(folder: string): void;
-  /** As `syncFolder`, off the caller's thread: calls back later. Throws when it cannot begin. */
+  /** Like `syncFolder`, but on another thread. Throws if the sync cannot begin. */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void;
   space(folder: string): DiskSpace;
   /**
-   * Removes the rights of everybody but the owner and the group from a file or folder, if this process
-   * may. New files are created that way. Absent if the disk has no access rights.
+   * Removes all access rights except those of owner and group, if this process is allowed to. New files
+   * are created with these rights. The method is absent if the disk has no access rights.
    */
   makePrivate?(path: string): void;
   /**
-   * Keeps other processes out of `folder`; throws `DiskError` `Locked`, naming the holder. With
-   * `subfolder`, the files of the lock are in that subfolder, which is removed at the release.
+   * Keeps other processes out of `folder`. Throws a `DiskError` with the code `Locked`, which names the
+   * holder. If `subfolder` is given, the lock's files are in that subfolder, which is removed on
+   * release.
    */
   lock(folder: string, subfolder?: string): Promise<FolderLock>;
 }

@@ -5,7 +5,7 @@
 import type { Disk } from './disk.ts';
 import { makeDurableFolder } from './durable-folder.ts';
 
-/** Durable when it returns. Throws `DiskError`, and then the old version is still there. */
+/** The new file is durable on return. After a `DiskError`, the old version is still there. */
 export function replaceFile(
   disk: Disk,
   path: string,
@@ -29,12 +29,12 @@ export function replaceFile(
   disk.syncFolder(folder);
 }
 
-/** Empty when the file is missing. */
+/** Returns an empty string if the file is missing. */
 export function readText(disk: Disk, path: string): string {
   return readBytes(disk, path).toString();
 }
 
-/** No bytes if the file is missing. */
+/** Returns an empty buffer if the file is missing. */
 export function readBytes(disk: Disk, path: string): Buffer {
   if (!disk.exists(path)) return Buffer.alloc(0);
   const file = disk.open(path, 'read');

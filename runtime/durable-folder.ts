@@ -1,7 +1,7 @@
-/** Creates folders durably. A folder that a power cut loses takes all its content with it. */
+/** Creates folders durably. If a power cut loses a folder, everything in the folder is lost too. */
 import type { Disk } from './disk.ts';
 
-/** Makes `folder` and those above it, durable when it returns. */
+/** Creates `folder` and its missing parents. They are durable when the function returns. */
 export function makeDurableFolder(disk: Disk, folder: string): void {
   const parents: string[] = [];
   for (let path = folder; path !== '' && !disk.exists(path); ) {

@@ -1,4 +1,4 @@
-/** Names, keys and bodies come from other people, so they never reach a terminal unescaped. */
+/** Escapes names, keys and bodies for a terminal, because other people choose their content. */
 
 const ESCAPES: ReadonlyMap<string, string> = new Map([
   ['\n', '\\n'],

@@ -1,14 +1,14 @@
 /**
- * Frees large, short-lived buffers at once. Left to the garbage collector, their memory makes it
+ * Frees large, short-lived buffers at once. Otherwise their memory would make the garbage collector
  * mark the whole heap several times a second.
  */
 
-/** Smaller buffers cost the garbage collector less than this call does. */
+/** Smaller buffers are left to the garbage collector, which is cheaper for them. */
 const BYTES_MIN = 2048;
 
 /**
- * Nothing may use the buffer afterwards, and no write of it may be under way. Does nothing if the
- * buffer is a view of only a part of its memory, or on Node 20.
+ * Frees the buffer. Nothing may use it afterwards, and it must not be in a running write. Does nothing
+ * on Node 20, or if the buffer is a view of only a part of its memory.
  */
 export function freeBuffer({ buffer, length }: Buffer): void {
   const isWhole = length >= BYTES_MIN && length === buffer.byteLength;
@@ -21,8 +21,8 @@ export function freeMemoryOf({ buffer }: Buffer): void {
 }
 
 /**
- * The first buffer that is freed makes V8 discard all optimized code that uses buffers, which slows
- * a busy process for 100 ms. Call this early in a process that will free buffers.
+ * Call this early in a process that will free buffers. The first freed buffer makes V8 discard all
+ * optimized code that uses buffers, which slows a busy process for 100 ms.
  */
 export function prepareToFreeBuffers(): void {
   freeBuffer(Buffer.allocUnsafeSlow(BYTES_MIN));

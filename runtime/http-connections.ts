@@ -2,8 +2,8 @@
  * The connections of an HTTP client, which come from the `Runtime`. Node's `Agent` keeps the idle ones.
  *
  * Bounds: there is one connection for each running request, and up to `idleMax` idle ones for each
- * server. These are closed after `IDLE_MS` without a request, or when the signal is aborted. They do
- * not keep the process alive.
+ * server. Idle connections are closed after `IDLE_MS` without a request, or when the signal is aborted.
+ * They do not keep the process alive.
  */
 import { setMaxListeners } from 'node:events';
 import type Http from 'node:http';
@@ -20,7 +20,7 @@ const IDLE_MS = 8000;
 
 export interface HttpParts {
   readonly runtime: Pick<Runtime, 'clock' | 'network'>;
-  /** If undefined, the authorities that Node trusts are used. */
+  /** The trusted certificate authorities. If undefined, Node's own list is used. */
   readonly authorities: SecureContext | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -31,7 +31,7 @@ export interface Destination extends Http.ClientRequestArgs {
   readonly connectMs: number;
 }
 
-/** The types of Node 20 lack these methods, which Node has had for long. */
+/** Adds methods that Node has long had, but that the type definitions of Node 20 lack. */
 interface Agent extends Http.Agent {
   createConnection(
     options: object,
@@ -50,7 +50,7 @@ export class HttpConnections {
 
   constructor(parts: HttpParts, idleMax: number) {
     this.#parts = parts;
-    // Each running request listens to the signal, and Node 20 warns of more than ten listeners.
+    // Lift the limit on listeners: each running request adds one, and Node 20 warns above ten.
     if (parts.signal !== undefined) setMaxListeners(0, parts.signal);
     this.agent = new (httpModule().Agent)({
       keepAlive: idleMax > 0,
@@ -79,7 +79,7 @@ export class HttpConnections {
     this.#parts.signal?.removeEventListener('abort', this.closeIdle);
   };
 
-  /** If it returns false, the agent closes the socket. */
+  /** Keeps the socket as an idle connection. If this returns false, the agent closes the socket. */
   #rest(socket: Duplex & { unref(): void }): boolean {
     const { runtime, signal } = this.#parts;
     if (signal?.aborted === true) return false;
@@ -123,7 +123,7 @@ export function httpModule(): typeof Http {
   return process.getBuiltinModule('node:http');
 }
 
-/** TLS runs directly on a real socket, which saves two copies. */
+/** Starts TLS. On a real connection, TLS runs directly on the socket, which saves two copies. */
 function secure(connection: Connection, host: string, { authorities }: HttpParts): Duplex {
   return tlsModule().connect({
     socket: connection.releaseSocket?.()?.stream ?? asStream(connection),

@@ -1,13 +1,13 @@
 /**
- * HTTP requests over connections of the `Runtime`. Node's client only formats and parses. Redirects
- * are not followed, so no request goes to another host.
+ * HTTP requests over connections of the `Runtime`. Node's client only formats and parses. Redirects are
+ * not followed, so no request goes to another host.
  *
- * A long body waits for `100 Continue`. A server that refuses it halfway resets the connection, and
- * its reason would be lost.
+ * A long body is sent only after `100 Continue`. If a server refused the body halfway, it would reset
+ * the connection, and its reason would be lost.
  *
  * Bounds: long bodies are sent and read in slices. A client begins one slice in a turn of the event
- * loop, however many requests it has. A request fails if nothing moves for `silentMs`, or if its
- * answer is longer than `answerBytesMax`.
+ * loop, however many requests it has. A request fails if no data flows for `silentMs`, or if its answer
+ * is longer than `answerBytesMax`.
  */
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -21,13 +21,13 @@ import {
 } from './http-connections.ts';
 import { NetworkError } from './network.ts';
 
-/** Encrypting or hashing this much takes less than a millisecond. */
+/** Size of a slice. Encrypting or hashing this much takes less than a millisecond. */
 export const SLICE_BYTES = 256 * 1024;
 const CONNECT_MS = 10_000;
-/** Not every server sends `100 Continue`. */
+/** How long to wait for `100 Continue`, which not every server sends. */
 const CONTINUE_MS = 1000;
 const SILENT_MS = 60_000;
-/** Silence is counted in ticks, so a long turn of the event loop is not blamed on the server. */
+/** Idle time is counted in ticks, so that a long turn of the event loop does not cause a timeout. */
 const TICK_MS = 500;
 const ANSWER_BYTES_MAX = 512 * 1024 * 1024;
 
@@ -52,7 +52,7 @@ export function exchange(parts: HttpParts, asked: HttpRequest): Promise<HttpAnsw
   return new HttpClient(parts, 0).exchange(asked);
 }
 
-/** Reuses its connections, so it is only for requests that may be repeated. */
+/** A client that reuses its connections. Use it only for requests that are safe to repeat. */
 export class HttpClient {
   readonly #parts: HttpParts;
   readonly #connections: HttpConnections;
@@ -71,7 +71,7 @@ export class HttpClient {
       return await first.run();
     } catch (error) {
       if (!first.hasLostOldConnection) throw error;
-      // The cause that has ended this connection has probably ended the other idle connections too.
+      // Close the idle connections too, because whatever ended this connection has probably ended them.
       this.#connections.closeIdle();
       if (error instanceof NetworkError && error.code === 'TimedOut') throw error;
       return await this.#begin(asked).run();
@@ -112,7 +112,7 @@ class Exchange {
     this.#outgoing = outgoing;
   }
 
-  /** After a failure: the connection had been idle, and no answer has begun on it. */
+  /** Whether the request failed on a reused connection before any answer had begun. */
   get hasLostOldConnection(): boolean {
     return this.#outgoing.reusedSocket && this.#answer === undefined;
   }
@@ -137,8 +137,8 @@ class Exchange {
       watch.cancel();
       patience?.cancel();
       signal?.removeEventListener('abort', abort);
-      // Does nothing if the connection is idle again. Passes an error, because unsent bytes must not
-      // keep the connection and the caller's buffer alive.
+      // This does nothing if the connection is idle again. It passes an error so that unsent bytes do
+      // not keep the connection and the caller's buffer alive.
       this.#outgoing.destroy(new Error('The request is over'));
     }
   }
@@ -196,7 +196,10 @@ class Exchange {
   }
 }
 
-/** Owns the chunks that it gets. With a known length each is copied on arrival, so no turn copies all. */
+/**
+ * Collects an answer's body, and owns the chunks. If the length is known, each chunk is copied on
+ * arrival, so that no single turn copies everything.
+ */
 class Body {
   length = 0;
   readonly #expected: Buffer<ArrayBuffer>;
@@ -241,7 +244,7 @@ class Turns {
   };
 }
 
-/** Node's parser copies what it keeps, and its listener runs before the listener added here. */
+/** Frees each input buffer after Node's parser, which runs first and copies what it keeps. */
 function freeParsedInput(socket: Duplex): void {
   socket.off('data', freeBuffer).on('data', freeBuffer);
 }

@@ -1,4 +1,4 @@
-/** What Node 20 lacks for iterators. Each function reads only as many items as it needs. */
+/** Iterator helpers that Node 20 lacks. Each function reads only as many items as it needs. */
 
 export function findFirst<T>(items: Iterable<T>, matches: (item: T) => boolean): T | undefined {
   for (const item of items) if (matches(item)) return item;

@@ -7,8 +7,8 @@ export type Facts = Readonly<Record<string, unknown>>;
 export interface Log {
   info(sentence: string, facts?: Facts): void;
   warn(sentence: string, facts?: Facts): void;
-  /** Put the cause under the fact `error`: its stack is kept. */
+  /** Pass the cause as the fact `error`, so that its stack is logged. */
   error(sentence: string, facts?: Facts): void;
-  /** A log whose every line carries `facts` too. */
+  /** Returns a log that adds `facts` to every line. */
   with(facts: Facts): Log;
 }

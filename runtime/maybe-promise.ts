@@ -1,6 +1,6 @@
-/** For results that come at once, unless something must be loaded first. */
+/** Helpers for results that are available at once, unless something must be loaded first. */
 
-/** Like `then`, but at once if `value` is no promise. So a request that need not wait keeps its order. */
+/** Like `then`, but synchronous if `value` is not a promise, so requests keep their order. */
 export function andThen<T, R>(
   value: T | Promise<T>,
   use: (value: T) => R | Promise<R>,
@@ -8,7 +8,7 @@ export function andThen<T, R>(
   return value instanceof Promise ? value.then(use) : use(value);
 }
 
-/** `await` for a generator. Yields a promise that never rejects; the driver must wait for it. */
+/** `await` for a generator. Yields a promise that never rejects, which the caller must wait for. */
 export function* awaiting<T>(value: T | Promise<T>): Generator<Promise<void>, T> {
   if (!(value instanceof Promise)) return value;
   const outcome: { take?: () => T } = {};

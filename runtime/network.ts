@@ -6,20 +6,20 @@
 import type { Duplex } from 'node:stream';
 
 export interface Address {
-  /** A numeric IPv4 or IPv6 address once connected; a name is allowed when dialling. */
+  /** An IPv4 or IPv6 address. When dialling, it may also be a host name. */
   readonly host: string;
   readonly port: number;
 }
 
 /** The callbacks of a connection's owner. None of them runs inside a call that the owner makes. */
 export interface ConnectionEvents {
-  /** `bytes` is borrowed: it is overwritten after this call returns. Copy what must stay. */
+  /** `bytes` is overwritten after this call returns, so copy what you need to keep. */
   onData(bytes: Buffer): void;
-  /** All written bytes have been sent, and their buffers belong to their owner again. */
+  /** Called when all written bytes have been sent. Their buffers may then be reused. */
   onDrain(): void;
   /**
-   * The last callback: the peer closed the connection, it broke, or it was closed locally. Lent
-   * buffers belong to their owner again. After a local close, no other callback runs.
+   * The last callback: the peer closed the connection, it broke, or it was closed locally. Written
+   * buffers may then be reused. After a local close, this is the only callback that runs.
    */
   onClose(error?: Error): void;
 }
@@ -35,34 +35,34 @@ export interface Connection {
    */
   handTo(events: ConnectionEvents): void;
   /**
-   * Queues bytes after all earlier ones. True: they were sent, and the buffer may be reused at
-   * once. False: the buffer is lent until `onDrain`. After a close, does nothing and returns true.
+   * Queues bytes after all earlier bytes. Returns true if they were sent, so the buffer may be reused
+   * at once. Otherwise the buffer is in use until `onDrain`. After a close, does nothing and returns
+   * true.
    */
   write(bytes: Buffer): boolean;
-  /** As `write` for several buffers in order, in one system call where there is one. */
+  /** Like `write`, for several buffers in order. It uses one system call if possible. */
   writeAll(buffers: readonly Buffer[]): boolean;
-  /** Stops and starts the delivery of input, to hold back a peer that sends faster than we work. */
+  /** Stops and resumes input, to hold back a peer that sends faster than the owner can work. */
   pause(): void;
   resume(): void;
   /** Ends the stream once all written bytes are sent, or after ten seconds. Idempotent. */
   close(): void;
   /** Ends the stream now; unsent bytes are lost. Idempotent. */
   destroy(): void;
-  /** Sets whether the connection keeps the process alive, as at first. Absent without a real socket. */
+  /** Sets whether the connection keeps the process alive (the default). Only real sockets have it. */
   keepProcess?(isKept: boolean): void;
   /**
-   * Gives the socket to TLS, with `unread` put back. No callback runs afterwards, and `close` and
-   * `destroy` end the socket at once. Absent without a real socket. Returns undefined if the socket is
-   * ending.
+   * Hands the socket over to TLS, with `unread` put back. No callback runs afterwards, and `close` and
+   * `destroy` end the socket at once. Returns undefined if the socket is ending. Only real sockets have
+   * it.
    */
   releaseSocket?(unread?: Buffer): ReleasedSocket | undefined;
 }
 
 export interface ReleasedSocket extends Pick<Connection, 'local' | 'remote'> {
   readonly stream: Duplex;
-  /** Translates an error of the system. */
   readonly explain: (error: Error) => Error;
-  /** Report all input to this object. It holds readers back while connections wait to be accepted. */
+  /** Report all input to this object, which pauses readers while connections wait to be accepted. */
   readonly turns: { noteInput(reader: { hold(isHeld: boolean): void }, bytes: number): void };
 }
 
@@ -73,7 +73,6 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-/** Where a server listens. */
 export interface ListenAddress extends Address {
   /**
    * Whether other listeners with this flag may use the same address; each connection goes to one of
@@ -85,9 +84,9 @@ export interface ListenAddress extends Address {
 export interface Network {
   /** Whether turns of the event loop should be short now, because connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
-  /** Call it while accepting, if turns are short anyway. No connection is then held back for accepting. */
+  /** Call it while accepting if turns are short anyway. No reader is then paused to speed up accepts. */
   readonly noteShortTurns?: (() => void) | undefined;
-  /** All addresses of a host name; rejects with a `NetworkError`. If absent, names are addresses. */
+  /** Resolves a host name, or rejects with a `NetworkError`. If absent, names are used as addresses. */
   readonly lookUp?: ((host: string) => Promise<readonly string[]>) | undefined;
   /** Rejects with a `NetworkError`, for instance when the address is in use. */
   listen(
@@ -140,7 +139,7 @@ export function splitAddresses(list: string): string[] {
   return list.split(/[;,\s]+/).filter((part) => part !== '');
 }
 
-/** Whether the address has eight groups, or `::` for some of them, and is not cut off at the end. */
+/** Whether an IPv6 address is complete: eight groups or a `::`, and not cut off at the end. */
 function isWholeIpv6(host: string): boolean {
   if (host.includes('::')) return !/[^:]:$/.test(host);
   return host.split(':').length === (host.includes('.') ? 7 : 8);

@@ -23,6 +23,6 @@ export interface Runtime {
   readonly disk: Disk;
   readonly log: Log;
   readonly internalErrors: InternalErrors;
-  /** Absent where there is only one core. */
+  /** Absent if there is only one core. */
   readonly secondThread?: SecondThread | undefined;
 }

@@ -1,6 +1,7 @@
 /**
  * The interface to a thread that works beside the event loop, on shared memory. The program that
- * composes the runtime decides what the thread runs. Nothing may wait for it: it can be late, or fail.
+ * composes the runtime decides what the thread runs. Nothing may wait for the thread, because it can be
+ * late or fail.
  */
 
 export interface SecondThread {

@@ -8,7 +8,7 @@ import { type Clock, continueSoon, type Timer } from './clock.ts';
 /** Yields `pause` wherever the work should continue in the next turn. */
 export type Slices = Generator<'pause', void>;
 
-/** For work of up to a few microseconds on each item. */
+/** Number of items in a slice, if each item takes up to a few microseconds. */
 export const ITEMS_PER_SLICE = 512;
 
 /** Runs one piece of sliced work at a time. */
@@ -52,12 +52,12 @@ export function* visitInSlices<T>(
   }
 }
 
-/** Runs all slices without pauses: for a shutdown, when no request waits. */
+/** Runs all slices without pauses. Use it at shutdown, when no request waits. */
 export function runAtOnce(slices: Slices): void {
   for (const _ of slices);
 }
 
-/** Cuts `items` into arrays of `size`. It takes the items of a part only when that part is asked for. */
+/** Splits `items` lazily into arrays of `size` items. */
 export function* inParts<T>(items: Iterable<T>, size: number): Generator<T[]> {
   let part: T[] = [];
   for (const item of items) {

@@ -10,10 +10,9 @@ const LINGER_MS = 10_000;
 export interface StreamParts {
   readonly local: Address;
   readonly remote: Address;
-  /** Translates an error of the stream into the error that the owner gets. */
   readonly explain: (error: Error) => Error;
   readonly after: (delayMs: number, run: () => void) => Timer;
-  /** By default a `DirectWriter`. */
+  /** Creates the writer. The default is a `DirectWriter`. */
   readonly makeWriter?: (onDrain: () => void) => StreamWriter;
 }
 
@@ -25,7 +24,7 @@ export class StreamConnection implements Connection {
   readonly #writer: StreamWriter;
   #events: ConnectionEvents | undefined;
   #error: Error | undefined;
-  /** Closed locally: the owner gets only `onClose` from now on. */
+  /** Whether the connection was closed locally. If so, the owner gets no callback but `onClose`. */
   #closed = false;
   #isPaused = false;
   #isHeld = false;
@@ -83,7 +82,7 @@ export class StreamConnection implements Connection {
     if (!this.#closed && !this.#isHeld) this.#stream.resume();
   }
 
-  /** Like `pause` and `resume`, for the network. Input is read only if neither paused nor held. */
+  /** Lets the network pause input, independently of the owner's `pause` and `resume`. */
   hold(isHeld: boolean): void {
     this.#isHeld = isHeld;
     if (this.#closed || this.#isPaused) return;
@@ -106,7 +105,7 @@ export class StreamConnection implements Connection {
     this.#stream.destroy();
   }
 
-  /** Leaves the stream to another owner. From now on only `destroy` has an effect. */
+  /** Hands the stream over to another owner. Afterwards only `destroy` has an effect. */
   protected release(): void {
     this.#closed = true;
     this.#events = undefined;

@@ -4,13 +4,13 @@ import type { Connection } from './network.ts';
 
 const NOTHING = Buffer.alloc(0);
 
-/** Gets writes only while its stream is writable. */
+/** A writer gets writes only while its stream is writable. */
 export type StreamWriter = Pick<Connection, 'unsentBytes' | 'write' | 'writeAll'>;
 
 /**
- * For a stream whose writes are mostly done at once. A write allocates nothing beyond what Node
- * allocates. `writableLength` shows whether the bytes were sent, and a callback is queued behind them
- * only if they were not.
+ * A writer for streams whose writes mostly complete at once. It allocates nothing beyond what Node
+ * allocates: `writableLength` shows whether the bytes were sent, and a callback is queued only if they
+ * were not.
  */
 export class DirectWriter implements StreamWriter {
   readonly #stream: Writable;
@@ -34,7 +34,7 @@ export class DirectWriter implements StreamWriter {
 
   writeAll(buffers: readonly Buffer[]): boolean {
     const stream = this.#stream;
-    // Node's path for one buffer is much shorter.
+    // Cork only for several buffers, because Node's code path for one buffer is much shorter.
     const areSeveral = buffers.length > 1;
     if (areSeveral) stream.cork();
     for (const bytes of buffers) stream.write(bytes);
@@ -42,9 +42,7 @@ export class DirectWriter implements StreamWriter {
     return stream.writableLength === 0 || this.#awaitDrain();
   }
 
-  /**
-   * Queues a callback behind all written bytes. Returns false, the result of `write` in this case.
-   */
+  /** Queues a callback behind all written bytes. Returns false, for `write` to pass on. */
   #awaitDrain(): false {
     if (this.#drainAwaited) return false;
     this.#drainAwaited = true;

@@ -1,7 +1,7 @@
 /**
- * Makes X.509 certificates. Node makes keys and signatures but no certificates, so this file writes
- * the DER of RFC 5280. They are of version 3 with P-256 keys: rustls refuses version 1, and making
- * an RSA key would block the thread for a long time.
+ * Makes X.509 certificates. Node makes keys and signatures but no certificates, so this file writes the
+ * DER of RFC 5280. The certificates are of version 3 with P-256 keys: rustls refuses version 1, and
+ * making an RSA key would block the thread for a long time.
  */
 import {
   createHash,
@@ -21,11 +21,11 @@ export interface KeyPair {
 
 export interface CertificateRequest {
   readonly commonName: string;
-  /** DNS names and IPv4 addresses. Without names it is the certificate of an authority. */
+  /** DNS names and IPv4 addresses. If this is absent, the certificate is that of an authority. */
   readonly names?: readonly string[];
   readonly nowMs: number;
   readonly validDays: number;
-  /** An authority with an EC key and only a common name. Without it, the certificate signs itself. */
+  /** The signing authority, with an EC key and only a common name. If absent, it is self-signed. */
   readonly issuer?: KeyPair;
 }
 
@@ -102,7 +102,7 @@ function ofAuthority(): Buffer[] {
   ];
 }
 
-/** Servers also call each other, so the certificate is for clients too. */
+/** The extensions for a server. They allow client use too, because servers call each other. */
 function ofServer(names: readonly string[]): Buffer[] {
   return [
     extension(ID.keyUsage, der(TAG.bitString, USAGE.signsData), TRUE),
@@ -126,7 +126,7 @@ function idOf(publicKey: KeyObject): Buffer {
   return createHash('sha256').update(bytes).digest().subarray(0, 16);
 }
 
-/** Reads the issuer's own id, because other tools compute ids differently. It is a nested octet string. */
+/** Reads the key id (a nested octet string) from the issuer, as other tools compute ids differently. */
 function findKeyId(issuer: KeyPair | undefined): Buffer | undefined {
   if (issuer === undefined) return undefined;
   const [{ raw }, id] = [new X509Certificate(issuer.cert), objectId(ID.subjectKeyId)];

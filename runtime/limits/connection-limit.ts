@@ -1,6 +1,6 @@
 /**
- * Decides which connections a full server keeps. A connection counts against the limit from its
- * first request on, so silent ones lock nobody out, and a refused client can be told why.
+ * Decides which connections a full server keeps. A connection counts against the limit from its first
+ * request on, so silent connections lock nobody out, and a refused client can be told why.
  *
  * A connection with TLS needs ten times the memory of a plain one, so it counts as several.
  */
@@ -14,14 +14,14 @@ interface Counted {
   readonly quietSweeps: number;
 }
 
-/** Keeps the sums exact. */
+/** Upper limit for `#tlsMax`, so that the sums of weights stay exact. */
 const TLS_MAX = 2 ** 24;
 const NONE: readonly never[] = [];
 
 export class ConnectionLimit<C extends Counted> {
   readonly #max: number;
   readonly #tlsMax: number;
-  /** The oldest first. */
+  /** The connections that have sent no request yet, oldest first. */
   readonly #silent = new Set<C>();
   readonly #byHost = new Map<string, Set<C>>();
   readonly #withTls = new Set<C>();
@@ -39,13 +39,13 @@ export class ConnectionLimit<C extends Counted> {
     return this.#max;
   }
 
-  /** The limit as a text for a client. */
+  /** The limit in words, for an error message to a client. */
   get text(): string {
     const isLower = this.#withTls.size > 0 && this.#tlsMax < this.#max;
     return `at most ${this.#max} connections${isLower ? `, or ${this.#tlsMax} with TLS` : ''}`;
   }
 
-  /** Becomes false some time before silent connections must make room. */
+  /** Whether there is room. It becomes false a little before silent connections must be closed. */
   get hasRoom(): boolean {
     return this.#admittedWeight + this.#silentWeight < this.#capacity;
   }
@@ -54,7 +54,7 @@ export class ConnectionLimit<C extends Counted> {
     return 2 * this.#admittedWeight >= this.#capacity;
   }
 
-  /** Call it again when TLS begins. Returns the silent connections that must make room. */
+  /** Adds a connection; call it again when TLS begins. Returns the silent connections to close. */
   add(connection: C, hasTls = false): readonly C[] {
     this.remove(connection);
     if (hasTls) this.#withTls.add(connection);
@@ -72,8 +72,9 @@ export class ConnectionLimit<C extends Counted> {
   }
 
   /**
-   * Call it at the first request. Returns the connections to close: the quietest connections of the
-   * host that has the most, or else `connection` itself, at the end of the list.
+   * Call it at the connection's first request. Returns the connections to close: the quietest
+   * connections of the host with the most connections. If no room can be made, `connection` itself is
+   * last in the list.
    */
   admit(connection: C): readonly C[] {
     const { host } = connection.remote;

@@ -1,8 +1,9 @@
 /**
- * Does a piece of work for each item at once, unless such work has taken much time already. Then the
- * items wait for later turns; no item is queued twice. They wait in lanes, such as topics, and the
- * lanes take turns, so that a crowded lane does not delay the others. Every second item is from a lane
- * that was empty before, so that hundreds of crowded lanes do not delay a quiet lane either.
+ * Does some work for each item at once, unless this work has already used up its time. In that case the
+ * items wait for later turns; no item is queued twice. Items wait in lanes (one per topic, for
+ * example), which are served round-robin, so that a crowded lane does not delay the others. Every
+ * second item comes from a lane that was empty before, so that even hundreds of crowded lanes do not
+ * delay a quiet lane.
  */
 import type { Clock } from '../clock.ts';
 import { Lanes } from './lanes.ts';
@@ -13,7 +14,7 @@ export class DueWork<T> {
   readonly #clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>;
   readonly #work: (item: T) => void;
   readonly #lanes = new Lanes<unknown, T>();
-  /** The lanes that have had no turn yet, the oldest first. */
+  /** The lanes that were empty before and have not been served yet, oldest first. */
   readonly #fresh = new Set<unknown>();
   #prefersFresh = false;
   readonly #leastMs: number;
@@ -21,8 +22,8 @@ export class DueWork<T> {
   #usedMs = 0;
 
   /**
-   * An item counts as at least `leastMs`, for work that only begins something. No work is done in a
-   * turn in which `mustWait` returns true.
+   * Each item is charged at least `leastMs`, for work that only starts something else. No work is done
+   * in a turn in which `mustWait` returns true.
    */
   constructor(
     clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>,
@@ -82,7 +83,7 @@ export class DueWork<T> {
   };
 }
 
-/** Like `DueWork`, for the steps of calls, which need the results. */
+/** Like `DueWork`, for steps whose results the caller needs. */
 export class DueSteps {
   readonly #due: DueWork<() => void>;
 

@@ -1,13 +1,13 @@
 /**
- * Divides the time of the event loop between tenants (ADR 63). Nothing is measured while a tenant is
- * alone. Otherwise each has an account, whose debt is the time that it has used.
+ * Divides the time of the event loop between tenants (ADR 63). Nothing is measured while only one
+ * tenant is active. Otherwise each tenant has an account, whose debt is the time that it has used.
  *
- * - An account gets one slice of each turn. Its further work waits in its line, and after each turn
- *   the lines get one more slice, that with the least debt first.
- * - The time that passes pays the debts, by weight. An account with too much debt waits, and so does
- *   one that is too far ahead of the disk or the replicas.
- * - An account that stays above its share floods, until its debt is paid. Its long turns cost many
- *   times their length while a tenant that does not flood has requests. So they become rare.
+ * - An account gets one slice of each turn. Its remaining work waits in its line. After each turn, the
+ *   lines share one more slice, and the account with the least debt goes first.
+ * - Elapsed time pays off the debts, in proportion to the weights. An account waits if it has too much
+ *   debt, or if its writes are too far ahead of the disk or the replicas.
+ * - An account that stays above its share counts as flooding until its debt is paid. While a tenant
+ *   that is not flooding has requests, long turns are charged many times over, so they become rare.
  *
  * Bound: a line holds each waiting connection or open request once.
  */
@@ -15,31 +15,31 @@ import type { Clock } from '../clock.ts';
 import { LogWindows, type SharedLog } from './log-windows.ts';
 
 export const SLICE_MS = 0.15;
-/** A burst of this much work is not slowed. It also covers a pause of the process in a request. */
+/** Maximum debt before an account is slowed. It allows a burst, or a process pause in a request. */
 export const DEBT_MS_MAX = 50;
-/** A tenant counts for this long after its last request. */
+/** A tenant counts as active for this long after its last request. */
 export const ACTIVE_MS = 10_000;
-/** A step costs at least this time, even if it takes no time, as in a simulation. */
+/** Minimum charge for a step, even if the step takes no time, as in a simulation. */
 const STEP_MS = 0.005;
-/** Bounds what one long step, or work in the background, adds to a debt. */
+/** Maximum that one long step, or background work, adds to a debt. */
 const CHARGE_MS_MAX = 250;
-/** Indirect time is charged to an account up to this multiple of its measured time. */
+/** Indirect time (writes, answers) is charged up to this multiple of the account's measured time. */
 const INDIRECT_FACTOR = 3;
 /** Work in the background is charged up to this multiple of the account's measured time. */
 const LATER_FACTOR = 15;
-/** If other work makes turns long, the lines get at least this part of them. */
+/** If other work makes the turns long, waiting work gets at least this share of each turn. */
 const PART_OF_LONG_TURNS = 1 / 4;
-/** An account counts as flooding this long after it has exceeded its share. */
+/** An account begins to count as flooding this long after it has exceeded its share. */
 const FLOOD_AFTER_MS = 500;
 /** A tenant counts as delayed by a turn that begins within this time after its request. */
 const PRESENT_MS = 10;
-/** The part of a turn that counts as no delay: about a millisecond, unless other work fills turns. */
+/** This many slices of a turn count as no delay: about 1 ms, unless other work makes turns long. */
 const FREE_SLICES = 7;
-/** The most that one long turn is charged for delaying other tenants. */
+/** Maximum charge for one long turn that delays other tenants. */
 const DELAY_CHARGE_MS_MAX = 1000;
-/** While an account is above its share, the others get longer slices and pay for less indirect time. */
+/** While an account is above its share, the others get more slices and pay for less indirect time. */
 const PREFERRED = { slices: 4, factorMax: 2 };
-/** While all tenants are above their share, nobody gains from short turns, which cost much time. */
+/** Slices per turn if all tenants are above their share. Short turns would then only waste time. */
 const SLICES_IF_ALL_ABOVE = 16;
 const CHECK_MS = 1;
 const SWEEP_MS = 1000;
@@ -50,7 +50,7 @@ export interface WaitingWork {
 
 export interface FairSharesParts {
   readonly clock: Pick<Clock, 'after' | 'endOfTurn' | 'monotonicMs'>;
-  /** How much of the time all accounts may use together; 0: there are no shares. */
+  /** The percentage of time that all accounts may use together. 0 turns the shares off. */
   readonly percent: () => number;
   /** The factor by which a flooding account pays for the time that it delays others. */
   readonly delayFactor: () => number;
@@ -62,16 +62,16 @@ export class TimeAccount {
   readonly shares: FairShares;
   readonly line = new Set<WaitingWork>();
   readonly windows: LogWindows;
-  /** Undefined: the mean of the active tenants. */
+  /** The account's weight. If undefined, the mean weight of the active tenants applies. */
   weight: number | undefined;
   isActive = false;
   activeMs = 0;
   debtMs = 0;
-  /** Work in the background, which is added to the debt with the next requests. */
+  /** Time used by background work. It is added to the debt with the next requests. */
   owedMs = 0;
   turnMs = 0;
   floodsFromMs = Infinity;
-  /** Since the start, for metrics. */
+  /** Total time used, for metrics. */
   usedMs = 0;
 
   constructor(shares: FairShares, log: SharedLog | undefined) {
@@ -79,7 +79,7 @@ export class TimeAccount {
     this.windows = new LogWindows(log);
   }
 
-  /** Whether another tenant is active. */
+  /** Whether the account is limited, which is the case while another tenant is active. */
   get isLimited(): boolean {
     return this.shares.activeCount > (this.isActive ? 1 : 0);
   }
@@ -92,7 +92,7 @@ export class FairShares {
   readonly tenants = new Map<string, TimeAccount>();
   activeCount = 0;
   readonly #parts: FairSharesParts;
-  /** The accounts with a debt or with waiting work, in the order of their turns. */
+  /** The accounts with a debt or with waiting work, in the order in which they are served. */
   readonly #busy = new Set<TimeAccount>();
   #meanWeight = 1;
   /** The time and the end of the log when the running step began. */
@@ -103,7 +103,7 @@ export class FairShares {
   /** Undefined until an account has work in this turn. */
   #turnStartMs: number | undefined;
   #lastOtherMs = 0;
-  /** Accounts that have exceeded their share, and still have a debt. */
+  /** Number of accounts that have exceeded their share and still have a debt. */
   #aboveCount = 0;
   #activeAboveCount = 0;
   #sliceMs = SLICE_MS;
@@ -143,7 +143,7 @@ export class FairShares {
     return account;
   }
 
-  /** Call it before a series of steps. If it returns false, the steps must `wait`. */
+  /** Call it before a series of steps. If it returns false, call `wait` instead of running them. */
   begin(account: TimeAccount, nowMs: number): boolean {
     this.#setTime(nowMs);
     this.#logEnd = this.#parts.log?.end() ?? 0;
@@ -194,7 +194,7 @@ export class FairShares {
     else step();
   }
 
-  /** For work that cannot wait for its tenant. It slows the tenant's requests, but never stops them. */
+  /** Charges background work to an account. That slows the tenant's requests, but never stops them. */
   chargeLater(account: TimeAccount, ms: number): void {
     if (account.isLimited) account.owedMs = Math.min(account.owedMs + ms, CHARGE_MS_MAX);
   }
@@ -246,7 +246,7 @@ export class FairShares {
     this.#setTime(this.#parts.clock.monotonicMs());
     const otherMs = this.#chargeTurn(this.#nowMs - (this.#turnStartMs ?? 0));
     this.#turnStartMs = undefined;
-    // One long turn may be a pause of the process.
+    // Use the shorter of the last two turns, because one long turn may be a pause of the process.
     this.#sliceMs = Math.max(SLICE_MS, Math.min(otherMs, this.#lastOtherMs) * PART_OF_LONG_TURNS);
     this.#leftMs = this.#sliceMs;
     this.#lastOtherMs = otherMs;
@@ -258,7 +258,7 @@ export class FairShares {
     this.#serveLines();
   };
 
-  /** Also charges indirect time, such as writes and answers. Returns the time spent outside steps. */
+  /** Charges the steps and indirect time (writes, answers). Returns the time spent outside steps. */
   #chargeTurn(elapsedMs: number): number {
     let stepsMs = 0;
     for (const { turnMs } of this.#busy) stepsMs += turnMs;
@@ -281,14 +281,14 @@ export class FairShares {
     return otherMs;
   }
 
-  /** New connections are exempt, because they may belong to any tenant. */
+  /** Charges a flooding account for delaying others. Exempts new connections, of any tenant. */
   #chargeDelay(account: TimeAccount, ms: number): void {
     const delayMs = ms - this.#sliceMs * FREE_SLICES;
     if (delayMs <= 0 || this.#nowMs < account.floodsFromMs || account === this.newcomers) return;
     account.debtMs += Math.min(delayMs * this.#parts.delayFactor(), DELAY_CHARGE_MS_MAX);
   }
 
-  /** What one account does not need goes to the others. */
+  /** Pays off debts with the elapsed time. Time that one account does not need goes to the others. */
   #payDebts(): void {
     let leftMs = ((this.#nowMs - this.#paidMs) * this.#parts.percent()) / 100;
     this.#paidMs = this.#nowMs;
@@ -301,7 +301,7 @@ export class FairShares {
     }
   }
 
-  /** Returns what is left over. */
+  /** Pays off the account's debt. Returns the time that is left over. */
   #pay(account: TimeAccount, msPerWeight: number): number {
     const restMs =
       account.debtMs === 0 ? 0 : account.debtMs - msPerWeight * this.#weightOf(account);

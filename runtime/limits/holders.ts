@@ -1,11 +1,11 @@
 /** Finds one of the largest holders of memory, in a time that does not grow with their number. */
 
-/** The most holders that are compared. A size class has more only if its sizes are small. */
+/** Maximum number of holders that are compared. Only classes of small sizes can have more. */
 const COMPARED_MAX = 64;
 
 export class Holders<T> {
   readonly #sizeOf: (holder: T) => number;
-  /** The holders by size class, in powers of two, the largest first. */
+  /** The holders by size class (powers of two), the largest class first. */
   readonly #classes = Array.from({ length: 33 }, () => new Set<T>());
   readonly #classOf = new Map<T, Set<T>>();
 

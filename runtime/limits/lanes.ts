@@ -1,14 +1,14 @@
-/** Items that wait in lanes. The lanes take turns, so that a crowded lane does not delay the others. */
+/** Items that wait in lanes. The lanes are served round-robin, so a crowded lane delays no other. */
 
 export class Lanes<Lane, T> {
-  /** The lane whose turn is next comes first. No lane is empty. */
+  /** The lanes in the order in which they are served. No lane is empty. */
   readonly #lanes = new Map<Lane, Set<T>>();
 
   get isEmpty(): boolean {
     return this.#lanes.size === 0;
   }
 
-  /** The lane whose turn is next. Read it only if an item is waiting. */
+  /** The lane to serve next. Read it only if an item is waiting. */
   get next(): Lane {
     return this.#lanes.keys().next().value as Lane;
   }
@@ -17,7 +17,7 @@ export class Lanes<Lane, T> {
     return this.#lanes.has(lane);
   }
 
-  /** An item that waits already keeps its place. */
+  /** An item that is already waiting keeps its place. */
   add(lane: Lane, item: T): void {
     if (this.#lanes.get(lane)?.add(item) === undefined) this.#lanes.set(lane, new Set([item]));
   }

@@ -1,10 +1,11 @@
 /**
  * Bounds how far one writer is ahead of the followers of a log, such as the disk or the replicas. All
- * writers wait in log order, so a writer with many waiting bytes would delay the others. A writer that
- * has filled a window goes on when the followers have passed its previous window.
+ * writers wait in log order, so a writer with many waiting bytes would delay the others. Each writer's
+ * bytes are counted in windows. After filling a window, the writer waits until the followers have
+ * passed its previous window.
  */
 
-/** If the followers do not move for this long, they have failed, or the log was cut. */
+/** Maximum wait. If the followers do not move for this long, they have failed or the log was cut. */
 export const WINDOW_WAIT_MS_MAX = 1000;
 
 export interface SharedLog {

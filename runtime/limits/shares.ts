@@ -1,4 +1,4 @@
-/** One bound for the memory that a server keeps for its clients. Finds the client that uses the most. */
+/** One limit for the memory that a server holds for its clients. Finds the client that uses most. */
 import { Holders } from './holders.ts';
 
 export class Shares<Owner> {
@@ -15,7 +15,7 @@ export class Shares<Owner> {
     return this.#bytes.get(owner) ?? 0;
   }
 
-  /** With 0 bytes, the owner is forgotten. */
+  /** Sets the owner's bytes. An owner with 0 bytes is forgotten. */
   set(owner: Owner, bytes: number): void {
     this.#totalBytes += bytes - this.bytesOf(owner);
     if (bytes === 0) {
@@ -32,8 +32,8 @@ export class Shares<Owner> {
   }
 
   /**
-   * An owner with one of the largest shares, if the total is above the bound. Among owners with about
-   * equal shares it chooses `newcomer`, so that a full server keeps its present clients.
+   * If the total is above the limit, returns an owner with one of the largest shares. Among owners with
+   * about equal shares it chooses `newcomer`, so that a full server keeps its existing clients.
    */
   findOffender(newcomer: Owner): Owner | undefined {
     if (this.#totalBytes <= this.bytesMax) return undefined;

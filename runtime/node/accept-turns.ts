@@ -2,14 +2,14 @@
  * Lets a busy server accept the connections that wait in its backlog.
  *
  * Node accepts one connection in each turn of its event loop, however long the turns are. So while
- * connections keep arriving, a long turn is followed by short ones: a connection that has brought
+ * connections keep arriving, a long turn is followed by short turns: a connection that has delivered
  * input is not read again until the backlog is empty, or for about as long as that turn took.
  */
 
-/** With shorter turns, a full backlog is accepted within a second or two. */
+/** Turns count as long from this length. With shorter turns, a full backlog takes only 1 or 2 s. */
 const LONG_MS = 2;
 const HOLD_MS = { min: 10, max: 100 };
-/** Such a read is likely a part of a large message, which must not wait once for each part. */
+/** A read this large is likely part of a large message, so its connection is not paused. */
 const LARGE_READ_BYTES = 32_768;
 
 export interface Holdable {
@@ -25,7 +25,7 @@ export interface TurnClock {
 export class AcceptTurns {
   readonly #clock: TurnClock;
   readonly #held: Holdable[] = [];
-  /** `serving`: a turn in which each connection may be read once. `accepting`: the short turns after it. */
+  /** `serving` is a turn that reads each connection once. `accepting` is the short turns after it. */
   #state: 'idle' | 'watching' | 'serving' | 'accepting' = 'idle';
   #hasAccepted = false;
   #turnStartMs = 0;
@@ -39,7 +39,7 @@ export class AcceptTurns {
     this.#hasAccepted = true;
     if (this.#state !== 'idle') return;
     this.#state = 'watching';
-    // A single new connection shows no backlog, so this turn does not count as long.
+    // One new connection does not mean a backlog, so do not count this turn as long.
     this.#turnStartMs = Number.POSITIVE_INFINITY;
     this.#clock.endOfTurn(this.#endTurn);
   }

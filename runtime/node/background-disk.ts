@@ -16,7 +16,7 @@ import { loadInPool, PoolWrites, syncInPool } from './pool-work.ts';
 
 /** A call with this many files starts the thread. While the thread runs, it takes all calls. */
 const THREAD_FILES_MIN = 128;
-/** From this many paths on, one sync of the file system takes less CPU time than a sync of each. */
+/** From this many paths on, one sync of the file system takes less CPU than syncing each path. */
 const FILE_SYSTEM_PATHS_MIN = 1024;
 
 export class NodeBackgroundDisk implements BackgroundDisk {
@@ -51,7 +51,7 @@ export class NodeBackgroundDisk implements BackgroundDisk {
       if (!signal.aborted) done();
     };
     if (this.#usesThread(ranges.length)) this.#thread.load(ranges, ended);
-    // An error of `done` must end the process as an exception, not as a rejected promise.
+    // Use `nextTick`, so that an error in `done` is an uncaught exception, not a rejected promise.
     else void loadInPool(ranges, signal).then(() => process.nextTick(ended));
   }
 

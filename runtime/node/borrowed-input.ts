@@ -1,8 +1,8 @@
 /**
  * Reads all sockets into one buffer, without allocating a stream chunk per read.
  *
- * `onread` is an option of sockets that dial; an accepted socket gets it by moving its handle into
- * a new socket. `_handle` is undocumented: only this file uses it. If it is missing, accepted
+ * `onread` is an option of sockets that dial; an accepted socket gets it by moving its handle into a
+ * new socket. `_handle` is undocumented: only this file uses it. If `_handle` is missing, accepted
  * sockets are read by 'data' events, which works the same but costs a fifth more CPU.
  */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
@@ -13,7 +13,7 @@ const buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 
 export type OnInput = (bytes: Buffer) => void;
 
-/** For `new Socket({ onread })` of a socket that dials. */
+/** The `onread` option for a socket that dials. */
 export function borrowedInput(onInput: OnInput): OnReadOpts {
   return {
     buffer,
@@ -25,8 +25,8 @@ export function borrowedInput(onInput: OnInput): OnReadOpts {
 }
 
 /**
- * Takes over a socket accepted with `pauseOnConnect`. The socket returned is the one to use;
- * nothing is read from it before `startReading` of `stream-connection.ts`.
+ * Takes over a socket that was accepted with `pauseOnConnect`, and returns the socket to use instead.
+ * Nothing is read from it until `startReading` (`stream-connection.ts`) is called.
  */
 export function readBorrowed(accepted: Socket, onInput: OnInput): Socket {
   const handle: unknown = Reflect.get(accepted, '_handle');
@@ -36,7 +36,7 @@ export function readBorrowed(accepted: Socket, onInput: OnInput): Socket {
   Object.assign(options, { handle, onread: borrowedInput(onInput) });
   const socket = new Socket(options);
   Reflect.set(accepted, '_handle', null);
-  // The handle has moved, so this only frees the old socket object: a kilobyte.
+  // The handle has moved, so this only frees the old socket object (about a kilobyte).
   accepted.destroy();
   return socket;
 }

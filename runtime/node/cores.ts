@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 
 const ROOT = '/sys/fs/cgroup';
 
-/** The line of a process in each version of cgroups, and the files with quota and period. */
+/** For each cgroup version: the process's line in `/proc/self/cgroup`, and the CPU limit's files. */
 const VERSIONS = [
   { line: /^0::(.*)$/m, root: ROOT, files: ['cpu.max'] },
   {
@@ -14,7 +14,7 @@ const VERSIONS = [
   },
 ];
 
-/** The lowest limit of the process's cgroup and its parents. A container may see only the root. */
+/** The lowest CPU limit of the process's cgroup and its parents. A container may see only the root. */
 export function countCores(read = readIfPresent, unlimited = availableParallelism()): number {
   const own = read('/proc/self/cgroup');
   let cores = unlimited;

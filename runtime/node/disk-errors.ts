@@ -24,7 +24,7 @@ export function diskError(action: string, cause: unknown): DiskError {
   return new DiskError(code, `Cannot ${action}: ${reason}`, { cause });
 }
 
-/** Returns the result of `run`, and turns its errors into `DiskError`. Only for cold paths: a closure. */
+/** Runs `run`, and turns its errors into `DiskError`. Not for hot paths, as it needs a closure. */
 export function translated<T>(action: string, run: () => T): T {
   try {
     return run();

@@ -6,10 +6,10 @@ import type { MessagePort, Worker } from 'node:worker_threads';
 import type { FileRange, FileWrite, RunningWrites } from '../background-disk.ts';
 import { startThread } from './threads.ts';
 
-/** The thread ends when no job has had `BUSY_FILES` for this long. */
+/** The thread ends when no job has had at least `BUSY_FILES` files for this long. */
 const IDLE_MS = 30_000;
 const BUSY_FILES = 32;
-/** The places in `Job.progress`. `serveJobs` has the same numbers. */
+/** Indexes into `Job.progress`. `serveJobs` repeats these numbers. */
 const IS_STOPPED = 0;
 const IS_RUNNING = 1;
 const COUNT = 2;
@@ -20,7 +20,7 @@ interface Job {
   readonly numbers: Float64Array;
   /** The bytes of all writes; undefined for loads. */
   readonly data: Uint8Array | undefined;
-  /** In shared memory. */
+  /** The job's progress, in shared memory. */
   readonly progress: Int32Array;
 }
 
@@ -57,7 +57,7 @@ export class DiskThread {
     this.#idle = setTimeout(() => this.end(), IDLE_MS).unref();
   }
 
-  /** The thread finishes the jobs that it has. */
+  /** Ends the thread after it has finished its current jobs. */
   end(): void {
     clearTimeout(this.#idle);
     this.#worker?.postMessage(undefined, []);
@@ -168,7 +168,7 @@ function serveJobs(port: MessagePort): void {
       port.close();
       return;
     }
-    // Set before the first look at `isStopped`, so that `stop` either waits or is seen.
+    // Set this before reading `isStopped`, so that either `stop` waits, or the job sees the stop.
     Atomics.store(job.progress, isRunning, 1);
     run(job);
     Atomics.store(job.progress, isRunning, 0);

@@ -27,7 +27,7 @@ const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 const LIMITS = '/proc/self/limits';
 
 export const nodeDisk: Disk = {
-  // The memory limit of a container includes its page cache.
+  // Use the container's memory limit if there is one, because it includes the page cache.
   memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
   measureHeap,
   openFilesMax: Number(/^Max open files +(\d+)/m.exec(readKernelFile(LIMITS))?.[1] ?? Infinity),
@@ -77,13 +77,13 @@ export const nodeDisk: Disk = {
 const WASM_PAGE_BYTES = 65_536;
 declare const WebAssembly: { Memory: new (pages: object) => { readonly buffer: ArrayBuffer } };
 
-/** WebAssembly memory is the only memory in Node that begins at a page boundary. */
+/** Allocates page-aligned memory. In Node, only WebAssembly memory is aligned like that. */
 function allocate(bytes: number): Buffer {
   const pages = bytes / WASM_PAGE_BYTES;
   try {
     return Buffer.from(new WebAssembly.Memory({ initial: pages, maximum: pages }).buffer);
   } catch {
-    // WebAssembly memory reserves gigabytes of addresses, which a limit may forbid.
+    // WebAssembly memory reserves gigabytes of address space, which a limit may forbid.
     return Buffer.allocUnsafeSlow(bytes);
   }
 }
@@ -107,7 +107,7 @@ function list(folder: string): FolderEntry[] {
   );
 }
 
-/** A link counts as what it points to, as for every other call. */
+/** Follows symbolic links, as all other calls do. */
 function kindOf(folder: string, entry: Dirent): FolderEntry['kind'] {
   const target = entry.isSymbolicLink()
     ? statSync(join(folder, entry.name), { throwIfNoEntry: false })
@@ -126,7 +126,7 @@ export function spaceOf({ blocks, bfree, bavail, bsize }: BlockCounts): DiskSpac
   return { totalBytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize };
 }
 
-/** Empty on systems other than Linux. */
+/** Returns an empty string on systems other than Linux. */
 function readKernelFile(path: string): string {
   try {
     return readFileSync(path, 'utf8').trim();

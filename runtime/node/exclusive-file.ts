@@ -1,9 +1,9 @@
 /**
  * Locks a file for one process, with a lock that the kernel releases when the process dies.
  *
- * Node has no call for such locks, but its SQLite takes one: an exclusive transaction on an empty
- * database holds a POSIX record lock. Node 20 has no SQLite; there the program `flock` locks a file
- * that we have open, until we close it. The two kinds of lock do not exclude each other, so a
+ * Node has no call for such locks, but its built-in SQLite uses them: an exclusive transaction on an
+ * empty database holds a POSIX record lock. Node 20 has no SQLite; there the program `flock` locks a
+ * file that we have open, until we close it. The two kinds of lock do not exclude each other, so a
  * process that has one kind also checks for a holder of the other kind, if the system shows locks.
  */
 import { spawnSync } from 'node:child_process';
@@ -24,7 +24,7 @@ export function lockFile(path: string): Release | undefined {
   return undefined;
 }
 
-/** The used part of `node:sqlite`. The types of Node 20 lack this module. */
+/** The part of `node:sqlite` that we use. The type definitions of Node 20 lack this module. */
 interface Sqlite {
   readonly DatabaseSync: new (
     path: string,
@@ -34,13 +34,13 @@ interface Sqlite {
 
 const SQLITE_BUSY = 5;
 
-/** Undefined where Node has no SQLite. */
+/** Returns undefined if this version of Node has no SQLite. */
 function lockWithSqlite(path: string): Release | 'taken' | undefined {
   const sqlite = process.getBuiltinModule('node:sqlite') as Sqlite | undefined;
   if (sqlite === undefined) return undefined;
   const database = new sqlite.DatabaseSync(path, { timeout: 0 });
   try {
-    // The journal stays in memory: this database is never written, and leaves no second file.
+    // Keep the journal in memory, so that no second file appears. The database is never written.
     database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     database.close();
@@ -56,7 +56,7 @@ function lockWithSqlite(path: string): Release | 'taken' | undefined {
 
 const FLOCK_TAKEN = 1;
 
-/** The lock belongs to our open file; `flock` only inherits the descriptor. */
+/** Locks with the program `flock`. The lock outlives it, because it belongs to our open file. */
 export function lockWithFlock(path: string): Release | 'taken' {
   let file: number | undefined = openSync(path, 'a');
   const release = (): void => {

@@ -14,7 +14,7 @@ import { diskError } from './disk-errors.ts';
 import type { SyncFailure } from './pool-work.ts';
 import { startThread } from './threads.ts';
 
-/** On other file systems, such as FUSE, the call may succeed and do nothing. */
+/** The supported file systems. On others, such as FUSE, `syncfs` may succeed and do nothing. */
 const FILE_SYSTEMS = { ext4: 0xef53, xfs: 0x5846_5342, btrfs: 0x9123_683e };
 /** Linux before 5.8 reports no errors, and before 5.17 no errors of the file system's journal. */
 const KERNEL_MIN = { major: 5, minor: 17 };
@@ -39,7 +39,7 @@ export function reportsSyncErrors(kernel: string, fileSystem: number): boolean {
 export class FileSystemSync {
   readonly #folder: string;
   readonly #from: string;
-  /** Undefined if the call cannot be used. */
+  /** Undefined if `syncfs` cannot be used. */
   #descriptor: number | undefined;
 
   constructor(folder: string, from: string = import.meta.url) {
@@ -50,11 +50,11 @@ export class FileSystemSync {
         this.#descriptor = openSync(folder, 'r');
       }
     } catch {
-      // Each file is then synced by itself.
+      // Without a descriptor, each file is synced separately.
     }
   }
 
-  /** Resolves to the paths that still need a sync of their own. */
+  /** Syncs the file system. Resolves to the paths that must still be synced separately. */
   async sync(unsynced: Unsynced): Promise<Unsynced | SyncFailure> {
     if (this.#descriptor === undefined) return unsynced;
     const { files, folders } = unsynced;
@@ -111,7 +111,7 @@ function syncFileSystem(port: MessagePort, { descriptor, from }: Start): void {
   function sync(): Result {
     if (syncfs(descriptor) !== 0) return { failure: `syncfs failed with error ${koffi.errno()}` };
     try {
-      // Without a journal, ext4 writes its metadata after it has flushed the cache of the device.
+      // Flush again: ext4 without a journal writes its metadata after flushing the device's cache.
       fs.fsyncSync(descriptor);
       return { elsewhere };
     } catch (error) {

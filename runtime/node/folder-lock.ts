@@ -36,10 +36,10 @@ function lockInSubfolder(folder: string, subfolder: string): FolderLock {
   let isHeld = true;
   const release = (): void => {
     try {
-      // After the release, the subfolder may belong to the next holder.
+      // Remove it only once, because after the release the subfolder may belong to the next holder.
       if (isHeld) rmSync(place, { recursive: true });
     } catch {
-      // The next holder uses the files that are left.
+      // Leftover files do no harm: the next holder reuses them.
     }
     isHeld = false;
     lock.release();

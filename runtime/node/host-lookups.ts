@@ -3,12 +3,13 @@
  * one, so a name that gets no answer must not delay the others:
  *
  * - A name has one lookup at a time, which all callers share.
- * - Names whose last lookup got no answer take turns, so together they use one of the two places.
- * - While a lookup is slow, callers get the addresses that the name had last.
+ * - Names whose last lookup got no answer are looked up one at a time, so they block only one of the
+ *   two.
+ * - While a lookup is slow, callers get the addresses from the name's last lookup.
  */
 import type { LookupAddress } from 'node:dns';
 
-/** Less than the shortest timeout for a connection, and more than a healthy DNS server takes. */
+/** A longer lookup counts as slow. This is below any connect timeout, and above healthy DNS times. */
 const SLOW_MS = 250;
 /** Beyond this limit, a new name replaces the least recently used name. */
 const NAMES_MAX = 4096;

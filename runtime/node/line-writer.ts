@@ -1,7 +1,7 @@
 /**
- * Writes log lines synchronously, so that the last lines before a crash are not lost. A log that
- * cannot be written (reader gone, disk full) never stops the node: the line is dropped, and the
- * next written line reports how many were dropped.
+ * Writes log lines synchronously, so that the last lines before a crash are not lost. A log that cannot
+ * be written (reader gone, disk full) never stops the process: the line is dropped, and the next
+ * written line reports how many were dropped.
  */
 /** Limits how long a pipe with a slow reader may block the process for each line. */
 const WAITS_MAX = 100;
@@ -11,7 +11,7 @@ export class LineWriter {
   readonly #write: (bytes: Buffer, from: number) => number;
   #dropped = 0;
 
-  /** `write` writes a part of `bytes`, starting at `from`, and returns its length, or throws. */
+  /** `write` must write some of `bytes` from `from` on and return how many, or throw. */
   constructor(write: (bytes: Buffer, from: number) => number) {
     this.#write = write;
   }

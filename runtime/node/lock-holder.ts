@@ -12,8 +12,8 @@ export function findLockHolder(path: string): number | undefined {
 }
 
 /**
- * Whether a file is locked by `flock`. The table names the process that took the lock, but that process
- * may have ended and left the open file to another process.
+ * Whether a file is locked by `flock`. The pid in `/proc/locks` is not used, because that process may
+ * have ended and left the open file to another process.
  */
 export function isFlocked(path: string): boolean {
   const file = statSync(path, { throwIfNoEntry: false });
@@ -42,8 +42,8 @@ function pidsLocking(inode: number): number[] {
 }
 
 /**
- * An inode number is unique only within a file system, and the device in the table may differ from
- * that of `stat` (overlay, btrfs). So check whether the process has the file open.
+ * Whether the process has the file open. The table alone is ambiguous: an inode number is unique only
+ * within a file system, and its device may differ from the one that `stat` reports (overlay, btrfs).
  */
 function hasOpen(pid: number, file: { dev: number; ino: number }): boolean {
   const folder = `/proc/${pid}/fd`;
@@ -53,7 +53,7 @@ function hasOpen(pid: number, file: { dev: number; ino: number }): boolean {
       return open?.ino === file.ino && open.dev === file.dev;
     });
   } catch {
-    // Another user's process: its files are hidden, its lock is not.
+    // The process belongs to another user, so we cannot see its files. Trust the lock.
     return true;
   }
 }

@@ -1,4 +1,4 @@
-/** The log as one JSON line per event, by pino; errors under `error` keep stack and cause. */
+/** Writes the log with pino, one JSON line per event. An `error` fact keeps its stack and cause. */
 import { type Logger, pino, stdSerializers, stdTimeFunctions } from 'pino';
 import type { Facts, Log } from '../log.ts';
 

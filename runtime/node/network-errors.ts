@@ -19,7 +19,7 @@ export function networkError(action: string, cause: Error): NetworkError {
   return new NetworkError(code, `Cannot ${action}: ${reason}`, { cause });
 }
 
-/** A name with several addresses fails with one error for each. */
+/** The system's error code. A host with several addresses has one error each; the first counts. */
 function findCode(error: Error): string {
   if ('code' in error && typeof error.code === 'string') return error.code;
   const first: unknown = error instanceof AggregateError ? error.errors[0] : undefined;

@@ -24,17 +24,17 @@ import { HostLookups } from './host-lookups.ts';
 import { networkError } from './network-errors.ts';
 import { SocketConnection } from './socket-connection.ts';
 
-/** The connections that the kernel completes before we accept them, as when many clients reconnect. */
+/** Maximum number of connections that wait to be accepted, as when many clients reconnect. */
 const BACKLOG = 1024;
 
-/** The least time between two warnings of this kind. */
+/** Minimum time between two warnings about failed accepts. */
 const WARNING_MS = 10_000;
 
 /** Shared by all runtimes of a thread, because they also share the threads that run the lookups. */
 const lookups = new HostLookups(
   (host) =>
     new Promise((resolve, reject) => {
-      // Not `dns.promises`: programs replace this function to change how sockets find hosts.
+      // Use `dns.lookup`, not `dns.promises`: programs replace it to change how sockets find hosts.
       const { ADDRCONFIG, lookup } = process.getBuiltinModule('node:dns');
       lookup(host, { all: true, hints: ADDRCONFIG }, (error, found) =>
         error ? reject(error) : resolve(found),
@@ -99,7 +99,7 @@ function listen(
   });
 }
 
-/** The usual cause is too many open files. The refused peer tries again, and others are served. */
+/** Logs failed accepts, usually from too many open files. The server goes on, and the peer retries. */
 function logAcceptErrors(server: Server, log: Log): void {
   let quietUntilMs = -Infinity;
   server.on('error', (error) => {
@@ -115,7 +115,7 @@ function listenerOf(server: Server, host: string): Listener {
   return {
     address: { host, port },
     close() {
-      // The port is free at once; the server's own callback would wait for every connection.
+      // The port is free at once. Do not wait for `close` to call back: it waits for all connections.
       if (server.listening) server.close();
       return Promise.resolve();
     },

@@ -16,7 +16,7 @@ import { TerminalLog } from './terminal-log.ts';
 const STDOUT = 1;
 
 export interface NodeRuntimeOptions {
-  /** Where events go; by default standard output, as text on a terminal and as JSON elsewhere. */
+  /** The log. The default is standard output, as text on a terminal and as JSON elsewhere. */
   readonly log?: Log | 'json' | 'text';
 }
 
@@ -24,7 +24,7 @@ export function nodeRuntime(options: NodeRuntimeOptions = {}): Runtime {
   return nodeRuntimeWith(typeof options.log === 'object' ? options.log : nodeLog(options.log));
 }
 
-/** A bundle that uses only this function needs no logging library. */
+/** Creates a runtime with this log. A bundle that uses only this function needs no logging library. */
 export function nodeRuntimeWith(log: Log): Runtime {
   return {
     clock: nodeClock(),

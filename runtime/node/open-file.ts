@@ -1,4 +1,4 @@
-/** A file by synchronous calls on its descriptor; syncs and later reads go through the thread pool. */
+/** An open file. Most calls are synchronous; syncs and background reads use the thread pool. */
 import {
   chmodSync,
   closeSync,
@@ -27,7 +27,7 @@ const FLAGS = {
   read: constants.O_RDONLY,
 };
 
-/** Files may hold passwords. The group may read, because Kubernetes shares a volume by `fsGroup`. */
+/** Others get no access, as files may hold passwords. The group may read, for Kubernetes' `fsGroup`. */
 export const RIGHTS = { usual: 0o640, ofOwner: 0o600, ofOthers: 0o007, sticky: 0o1000 };
 
 export function openFile(path: string, mode: keyof typeof FLAGS, replaced?: string): OpenFile {
@@ -49,7 +49,7 @@ export function makePrivate(path: string): void {
   }
 }
 
-/** Removes a leftover file at `path` that has more rights, because opening it would keep the rights. */
+/** The rights for a file that replaces `replaced`. Removes a leftover at `path` that has more rights. */
 function rightsToReplace(path: string, replaced: string): number {
   const [old, leftover] = [replaced, path].map((one) => statSync(one, { throwIfNoEntry: false }));
   const rights = RIGHTS.ofOwner | ((old?.mode ?? RIGHTS.usual) & RIGHTS.usual);
@@ -63,7 +63,7 @@ class NodeFile implements OpenFile {
   readonly path: string;
   readonly #descriptor: number;
   #syncing = false;
-  /** Calls in the thread pool that use the descriptor. */
+  /** Number of calls in the thread pool that use the descriptor. */
   #running = 0;
   #closed = false;
   #mayReadDirect = process.platform === 'linux';
@@ -140,7 +140,7 @@ class NodeFile implements OpenFile {
         done(undefined, bytes);
         return;
       }
-      // A fault of the disk itself shows again in the ordinary read.
+      // Fall back to ordinary reads. If the disk itself is faulty, they fail too.
       this.#mayReadDirect = false;
       this.#readInPool(into, position, done);
     });
@@ -179,18 +179,18 @@ class NodeFile implements OpenFile {
     try {
       futimesSync(this.#descriptor, timeMs / 1000, timeMs / 1000);
     } catch {
-      // The file has another owner, or its file system sets all times itself.
+      // Ignore it: the file has another owner, or its file system sets all times itself.
     }
   }
 
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    // If the descriptor were closed during a call, its number could be reused for another file.
+    // Close only when no call is running. Otherwise the descriptor could be reused for another file.
     if (this.#running === 0) translated(`close ${this.path}`, () => closeSync(this.#descriptor));
   }
 
-  /** The caller has counted the read as running. */
+  /** The caller must have counted the read in `#running`. */
   #readInPool(into: Buffer, position: number, done: ReadDone): void {
     read(this.#descriptor, into, 0, into.length, position, (error, bytes) => {
       this.#ended();

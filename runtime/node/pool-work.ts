@@ -1,7 +1,4 @@
-/**
- * Background work in Node's thread pool, one call at a time, because syncs of the log need threads
- * too.
- */
+/** Background work in Node's thread pool. One call runs at a time, as log syncs need threads too. */
 
 import {
   constants,
@@ -21,9 +18,9 @@ import { diskError } from './disk-errors.ts';
 import { RIGHTS } from './open-file.ts';
 
 const READ_BYTES = 256 * 1024;
-/** After this time, `stop` finds out whether a creation can succeed at all. */
+/** After this time, `stop` tests whether the file or folder can be created at all. */
 const CREATION_MS = 20;
-/** A creation that has not happened after this time has failed. */
+/** If a file or folder does not exist after this time, its creation has failed. */
 const CREATION_MS_MAX = 10_000;
 
 /** All reads share this buffer, because their result is not used. */
@@ -40,8 +37,9 @@ export interface SyncFailure {
 }
 
 /**
- * A call in the pool can neither be cancelled nor awaited by `stop`. So the pool only creates the
- * file and loads the pages, and the caller's thread then writes to the cache.
+ * Writes files with the help of the pool. `stop` can neither cancel nor await a call in the pool. So
+ * the pool only creates the file and loads its pages, and the caller's thread then writes to the page
+ * cache.
  */
 export class PoolWrites implements RunningWrites {
   #count = 0;
@@ -56,7 +54,7 @@ export class PoolWrites implements RunningWrites {
 
   stop(): number {
     this.#isStopped = true;
-    // Otherwise the name could appear after the caller has removed its folder.
+    // Wait for a running creation, or the file could appear after the caller has removed its folder.
     if (this.#creating !== undefined) awaitCreation(this.#creating);
     return this.#count;
   }
@@ -94,7 +92,7 @@ export class PoolWrites implements RunningWrites {
     return this.#create({ path, isFolder: false }, create);
   }
 
-  /** One level at a time: a recursive call needs the event loop, which `stop` blocks. */
+  /** Creates one level at a time, because a recursive call needs the event loop, which `stop` blocks. */
   async #makeFolder(path: string): Promise<void> {
     if (existsSync(path)) return;
     await this.#makeFolder(dirname(path));
@@ -120,7 +118,7 @@ export class PoolWrites implements RunningWrites {
   }
 }
 
-/** Blocks until the pool has created the name, or has failed to. */
+/** Blocks until the pool has created the file or folder, or has failed. */
 function awaitCreation(creation: Creation): void {
   const pause = new Int32Array(new SharedArrayBuffer(4));
   for (let waitedMs = 0; waitedMs < CREATION_MS_MAX && !existsSync(creation.path); waitedMs++) {
@@ -129,7 +127,7 @@ function awaitCreation(creation: Creation): void {
   }
 }
 
-/** Creates the name and removes it again. False if that fails, as on a full disk. */
+/** Creates the file or folder and removes it again. False if that fails, as on a full disk. */
 function canCreate({ path, isFolder }: Creation): boolean {
   try {
     if (isFolder) mkdirSync(path);

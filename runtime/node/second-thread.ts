@@ -2,7 +2,7 @@
 import type { Worker } from 'node:worker_threads';
 import type { SecondThread } from '../second-thread.ts';
 
-/** Undefined before Node 22.19, which cannot measure a thread. */
+/** Returns undefined before Node 22.19, which cannot measure a thread's CPU time. */
 export function nodeSecondThread(program: URL): SecondThread | undefined {
   const { threadCpuUsage } = process as { threadCpuUsage?: () => NodeJS.CpuUsage };
   if (threadCpuUsage === undefined) return undefined;

@@ -43,13 +43,13 @@ function explainerFor(remote: Address): (error: Error) => Error {
   return (error) => networkError(`go on talking to ${formatAddress(remote)}`, error);
 }
 
-/** A lingering connection does not keep the process alive. */
+/** A timer that does not keep the process alive, for connections that are closing. */
 function after(delayMs: number, run: () => void): Timer {
   const timeout = setTimeout(run, delayMs).unref();
   return { cancel: () => clearTimeout(timeout) };
 }
 
-/** A dual-stack listener reports IPv4 addresses in their IPv6-mapped form. */
+/** Removes the prefix `::ffff:`, with which a dual-stack listener reports IPv4 addresses. */
 function withoutIpv6Mapping(address = ''): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '');
 }

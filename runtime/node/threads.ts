@@ -1,7 +1,7 @@
 /** Starts a small thread from the text of a function, so that a bundle needs no file for it. */
 import type { MessagePort, Worker } from 'node:worker_threads';
 
-/** Must use nothing from outside of its own text, except globals. */
+/** The function must use nothing from outside its own source text, except globals. */
 export type ThreadMain<Data> = (port: MessagePort, data: Data) => void;
 
 /** Returns undefined if the process cannot start another thread. */

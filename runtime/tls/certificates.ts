@@ -18,20 +18,20 @@ import { namesIn } from './tls-peer.ts';
 const RELOAD_MS = 5_000;
 const PEM_BLOCK =
   /^\uFEFF?-----BEGIN ([A-Z\d ]+)-----[ \t]*$(?:(?!-----)[^])*^-----END \1-----[ \t]*$/gm;
-/** A first or last line of a block, or a first line that is cut off at the end of the file. */
+/** Matches the first or last line of a PEM block, or a first line that the file's end cuts off. */
 const PEM_MARK = /-----(?:BEGIN |END |B[EGIN]*$)/;
-/** For clients that want TLS and accept any certificate. */
+/** The self-signed certificate, for clients that want TLS and accept any certificate. */
 const SELF_SIGNED = { commonName: 'localhost', names: ['localhost'], validDays: 3650 };
 
 /** Paths of PEM files. Empty or absent paths are not used. */
 export interface PemFiles extends TlsChoice {
-  /** The own certificate, followed by its intermediate certificates. */
+  /** This side's certificate, followed by its intermediate certificates. */
   readonly certificate?: string;
   readonly key?: string;
   readonly keyPassword?: string;
   /** The trusted authorities; by default those of the system. */
   readonly trusted?: string;
-  /** Uses a self-signed certificate, which is made in memory when it is first needed. */
+  /** Whether to use a self-signed certificate, which is made in memory when it is first needed. */
   readonly isSelfSigned?: boolean;
 }
 
@@ -49,8 +49,8 @@ export class Certificates {
   #selfSigned: KeyPair | undefined;
 
   /**
-   * With `trustedText`, `files.trusted` is only the name of that text. Throws a `TlsError` that says
-   * which file is wrong, and how.
+   * If `trustedText` is given, `files.trusted` only names that text in messages. Throws a `TlsError`
+   * that says which file is wrong, and how.
    */
   constructor(
     runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>,
@@ -150,7 +150,7 @@ export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair
   }
 }
 
-/** Returns the opened key, if there is one. */
+/** Checks the texts. Returns the decrypted private key, if there is one. */
 function checkTexts(
   { certificate, key, trusted }: PemTexts,
   files: PemFiles,
@@ -175,7 +175,7 @@ function requireCertificate(text: string, path: string): X509Certificate {
   } catch (cause) {
     throw new TlsError(`Cannot use TLS: ${path} holds no certificate in PEM form`, { cause });
   }
-  // Node skips an authority that it cannot read, and all authorities after it.
+  // Check every block, as Node silently skips an unreadable authority and all that follow it.
   const blocks = text.match(PEM_BLOCK) ?? [];
   if (PEM_MARK.test(text.replace(PEM_BLOCK, '')) || !blocks.every(isReadable)) {
     throw new TlsError(
@@ -214,8 +214,8 @@ function isSame(one: PemTexts, other: PemTexts): boolean {
 }
 
 /**
- * `TLSSocket` has the result of the verification, but reports it only to a `tls.Server`. If this
- * undocumented access stops working, every client is refused.
+ * Why the peer's certificate is not trusted. Node reports that only to a `tls.Server`, so this reads
+ * the undocumented handle. If that stops working, every client is refused.
  */
 export function whyUntrusted(socket: TLSSocket): string | undefined {
   const handle: unknown = Reflect.get(socket, '_handle');

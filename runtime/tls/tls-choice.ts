@@ -27,7 +27,7 @@ export const TLS_CIPHERS: readonly string[] = [
   ...[...AES, 'AES_256_CBC_SHA256'].map((rest) => `TLS_RSA_WITH_${rest}`),
 ];
 
-/** A version is used only with one of its cipher suites. Otherwise Node would use its default suites. */
+/** The versions that have at least one chosen cipher suite. For others, Node would use defaults. */
 export function tlsVersionsOf({ protocols, ciphers }: TlsChoice): (typeof TLS_VERSIONS)[number][] {
   const versionOf = (cipher: string) => (cipher.includes('_WITH_') ? 'TLSv1.2' : 'TLSv1.3');
   return TLS_VERSIONS.filter(
@@ -37,7 +37,7 @@ export function tlsVersionsOf({ protocols, ciphers }: TlsChoice): (typeof TLS_VE
   );
 }
 
-/** `checkTls` has made sure that the choice leaves a version. */
+/** `checkTls` has made sure that at least one version remains. */
 export function contextOptionsOf(choice: TlsChoice): SecureContextOptions {
   const { protocols, ciphers } = choice;
   const versions = tlsVersionsOf(choice);

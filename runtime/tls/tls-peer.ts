@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 
 export interface TlsPeer {
-  /** The names in its verified certificate that may sign a user in; perhaps none. */
+  /** The names in the client's verified certificate that can authenticate a user; may be empty. */
   readonly names: readonly string[];
   /** When that certificate expires, by the wall clock. */
   readonly endMs: number;
@@ -14,8 +14,8 @@ export const UNNAMED_PEER: TlsPeer = { names: [], endMs: Number.POSITIVE_INFINIT
 export const RECONNECT_BEFORE_MS = 120_000;
 
 /**
- * The subject as in RFC 2253, and the alternative names, such as `DNS:shop.example`. Node escapes line
- * ends and commas inside of a name, so one name cannot pass for two.
+ * The certificate's subject as in RFC 2253, and its alternative names, such as `DNS:shop.example`. Node
+ * escapes line ends and commas inside a name, so one name cannot be mistaken for two.
  */
 export function namesIn({ subject = '', subjectAltName = '' }: Partial<X509Certificate>): string[] {
   const parts = subject.split('\n').reverse();

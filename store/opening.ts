@@ -414,7 +414,7 @@ function openIndex(
   return isIndexed ? new MessageIndex(deps, folder, size) : undefined;
 }
 
-/** Opens the log's files. They track their own unsynced folders, as each name is synced singly. */
+/** Opens the log's files. They track their own unsynced folders: names are synced one by one. */
 function openLogSegments(
   runtime: StoreRuntime,
   options: StoreOptions,

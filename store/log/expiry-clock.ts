@@ -89,7 +89,7 @@ export class ExpiryClock {
     return wallMs;
   }
 
-  /** A time that is at or after the store times of all records so far, and before none to come. */
+  /** No stored record has a later store time than this, and no future record an earlier one. */
   nextStoreMs(): number {
     return Math.max(this.wallMs(), this.#newestRecordMs());
   }

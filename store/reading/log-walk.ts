@@ -6,7 +6,7 @@ import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, type ScannedRecord } from '../log/log-scan.ts';
 
 const BLOCK_BYTES = 64 * 1024;
-/** A step ends this far before the end of its block, so its last record seldom needs a second one. */
+/** A step ends this far before the end of its block, so its last record seldom needs another block. */
 const EXTRA_BYTES = 4 * 1024;
 
 export interface LogWalkParts {

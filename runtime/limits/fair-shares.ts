@@ -281,7 +281,7 @@ export class FairShares {
     return otherMs;
   }
 
-  /** Charges a flooding account for delaying others. Exempts new connections, of any tenant. */
+  /** Charges a flooding account for delays. New connections are exempt: their tenant is unknown. */
   #chargeDelay(account: TimeAccount, ms: number): void {
     const delayMs = ms - this.#sliceMs * FREE_SLICES;
     if (delayMs <= 0 || this.#nowMs < account.floodsFromMs || account === this.newcomers) return;

@@ -6,21 +6,21 @@
 export interface ListedObject {
   readonly key: string;
   readonly bytes: number;
-  /** By the clock of the storage. */
+  /** When the object was written, by the clock of the storage. */
   readonly writtenMs: number;
 }
 
 export interface Bucket {
-  /** The objects whose keys begin with `prefix`, in pages, so that a caller never works for long. */
+  /** Lists the objects whose keys begin with `prefix`, in pages, so that each step is short. */
   list(prefix: string): AsyncIterable<readonly ListedObject[]>;
-  /** Undefined if there is no such object. */
+  /** Reads an object. Resolves with undefined if the object does not exist. */
   find(key: string): Promise<Buffer | undefined>;
   /**
    * Like `find`, for a range that begins inside the object. The result is shorter if the object ends
    * earlier. The caller may change and free the bytes.
    */
   findPart(key: string, position: number, bytes: number): Promise<Buffer | undefined>;
-  /** `bytes` belongs to the caller again when the promise has settled. */
+  /** The caller may reuse `bytes` once the promise has settled. */
   write(key: string, bytes: Buffer): Promise<void>;
   /** A missing object is not an error. */
   remove(key: string): Promise<void>;

@@ -1,6 +1,6 @@
 /**
  * Exchanges a token for temporary keys with one unsigned request: `AssumeRoleWithWebIdentity` of STS,
- * or a GET at the agent of pod identity. Answers have secrets, so no message quotes them.
+ * or a GET to the EKS Pod Identity agent. The answers contain secrets, so no error message quotes them.
  */
 import {
   exchange,
@@ -30,7 +30,7 @@ const USUAL_REMEDIES = {
   'pod identity':
     'check that the agent runs, and that a role is associated with this service account',
 } as const;
-/** STS also calls a token invalid if its issuer was slow to answer. */
+/** Error codes worth a retry. STS also reports an invalid token if the token's issuer was slow. */
 const TEMPORARY: readonly string[] = [
   'IDPCommunicationError',
   'InvalidIdentityToken',

@@ -1,4 +1,4 @@
-/** Checks where the keys of a bucket come from. No source has a default, and none replaces another. */
+/** Checks the settings that say where a bucket's keys come from. There is no default and no fallback. */
 import { BucketError } from './bucket.ts';
 
 /** Settings that do not apply are empty or left out. */
@@ -8,7 +8,7 @@ export interface KeySettings {
   readonly stsEndpoint?: string;
   readonly roleArn?: string;
   readonly podIdentityEndpoint?: string;
-  /** The file with the token that one of these two endpoints gets. */
+  /** The file with the token that is sent to STS or to the Pod Identity agent. */
   readonly tokenPath?: string;
 }
 
@@ -20,9 +20,9 @@ export type KeyService = { readonly url: URL; readonly tokenPath: string } & (
 export type KeySource = { readonly kind: 'files'; readonly folder: string } | KeyService;
 
 const ENDPOINT = /^https?:\/\/[\w.:[\]-]+(?:\/[\w./-]*)?$/;
-/** Messages name the token file, so they would show a token that was given instead of the path. */
+/** Detects a token given in place of its path. Error messages quote the path and would reveal it. */
 const TOKEN = /eyJ[\w-]+\.eyJ/;
-/** Loopback, and the two addresses that the agent of EKS has on each node. */
+/** Loopback addresses, and the two addresses of the EKS Pod Identity agent on each node. */
 const SAME_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\]|169\.254\.170\.23|\[fd00:ec2::23\])$/;
 
 export function keySourceOf(settings: KeySettings, storage: URL): KeySource {
@@ -53,7 +53,7 @@ function urlOf(endpoint: string, storage: URL): URL {
     refuse('expected an endpoint with http:// or https://, a host, and perhaps a port and a path');
   }
   const url = new URL(endpoint);
-  // A storage without TLS may have its own STS. Its user has chosen to trust that network.
+  // Allow plain HTTP to the storage's own STS, because the user already trusts that network.
   const isTrusted = SAME_MACHINE.test(url.hostname) || url.origin === storage.origin;
   if (url.protocol === 'https:' || isTrusted) return url;
   return refuse(`${endpoint} would get the token without encryption, expected https://`);

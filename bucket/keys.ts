@@ -25,7 +25,7 @@ export class RenewedKeys {
     else this.#requireWord(source.tokenPath);
   }
 
-  /** If a renewal fails, the old keys serve until they expire. */
+  /** The current keys. If a renewal fails, the old keys are used until they expire. */
   async current(): Promise<Keys> {
     const { clock } = this.#parts.runtime;
     const old = this.#keys;
@@ -38,7 +38,7 @@ export class RenewedKeys {
     }
   }
 
-  /** Requests at the same time share one renewal. */
+  /** Renews the keys. Concurrent calls share one renewal. */
   renew(): Promise<Keys> {
     this.#renewal ??= this.#askSource().finally(() => void (this.#renewal = undefined));
     return this.#renewal;

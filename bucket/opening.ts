@@ -1,6 +1,6 @@
 /**
- * Checks the settings of a bucket and opens it. Its keys come only from the named source:
- * nothing is taken from the environment or asked of a metadata service.
+ * Checks the settings of a bucket and opens it. Its keys come only from the named source: they are
+ * never taken from the environment or from a metadata service.
  */
 import { Certificates, DiskError, type Runtime, TlsError } from '../runtime/mod.ts';
 import { type Bucket, BucketError } from './bucket.ts';
@@ -15,16 +15,16 @@ export interface BucketSettings extends KeySettings {
   readonly region: string;
   /** Whether the bucket is named in the host name, and not in the path. */
   readonly isVirtualHost: boolean;
-  /** A PEM file of authorities. If empty, the authorities that Node trusts are used. */
+  /** A PEM file of trusted certificate authorities. If empty, Node's own list is used. */
   readonly trustCertPath: string;
-  /** Refused keys are reported within seconds, for a caller that repeats failed requests itself. */
+  /** Whether to report refused keys within seconds. For callers that retry requests themselves. */
   readonly failsFast?: boolean;
 }
 
 const ENDPOINT = /^https?:\/\/[\w.:[\]-]+\/?$/;
 const BUCKET = /^[a-z\d][a-z\d._-]*$/;
 
-/** Calls no server. When `signal` is aborted, all requests reject with its reason. */
+/** Makes no request yet. When `signal` is aborted, all requests reject with its reason. */
 export async function openBucket(
   runtime: Runtime,
   settings: BucketSettings,
@@ -38,7 +38,7 @@ export async function openBucket(
   }
   try {
     const authorities = trusted === '' ? undefined : new Certificates(runtime, { trusted }).context;
-    // Only a process that uses a bucket loads the libraries and HTTP.
+    // Import late, so that only a process that uses a bucket loads the libraries and HTTP.
     const { S3Bucket } = await import('./s3-bucket.ts');
     const { keySourceOf } = await import('./key-source.ts');
     const source = keySourceOf(settings, new URL(settings.endpoint));

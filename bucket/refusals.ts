@@ -1,6 +1,7 @@
 /**
- * The errors of Amazon S3, Aliyun OSS, Tencent COS and Google Cloud Storage: what we try next, and
- * what the user can do. The text of an answer may quote a key, so only its code gets into a message.
+ * The errors of Amazon S3, Aliyun OSS, Tencent COS and Google Cloud Storage: what we try next, and what
+ * the user can do. The text of an answer may quote a key, so error messages contain only the answer's
+ * error code.
  */
 import { type HttpAnswer } from '../runtime/mod.ts';
 
@@ -9,7 +10,7 @@ type Reaction = 'give up' | 'wait' | 'slow down' | 'renew keys' | 'use virtual h
 /** An answer that is neither a success nor a missing object. */
 export class Refusal extends Error {
   readonly reaction: Reaction;
-  /** There are no valid keys now. Their source may have some later. */
+  /** Whether there are no valid keys at the moment. Their source may have valid keys later. */
   readonly lacksKeys: boolean;
 
   constructor(message: string, reaction: Reaction, lacksKeys = false) {
@@ -77,7 +78,7 @@ const ROWS: readonly (readonly [codes: RegExp, remedy: string, reaction?: Reacti
 ];
 
 export function refusalOf(answer: HttpAnswer): Refusal {
-  // At another region's endpoint, Aliyun says AccessDenied and names the right endpoint.
+  // If the endpoint is of the wrong region, Aliyun answers AccessDenied and names the right one.
   const isElsewhere = codeOf(answer) === 'AccessDenied' && textOf(answer, 'Endpoint') !== '';
   const code = isElsewhere ? 'PermanentRedirect' : codeOf(answer);
   const [, remedy = remedyByStatus(answer), reaction = 'give up'] =
@@ -88,7 +89,7 @@ export function refusalOf(answer: HttpAnswer): Refusal {
   return new Refusal(message, reaction, reaction === 'renew keys' && remedy !== NO_RIGHTS);
 }
 
-/** A missing bucket or encryption key is a 404 too. */
+/** Checks the error code too, because a missing bucket or encryption key also gives a 404. */
 export function isMissingObject(answer: HttpAnswer): boolean {
   const code = codeOf(answer);
   return answer.status === 404 && !ROWS.some(([codes]) => codes.test(code));
@@ -102,13 +103,13 @@ export function showAnswer(answer: HttpAnswer): string {
   return `the server answers ${answer.status} ${codeOf(answer)}`.trimEnd();
 }
 
-/** The error code, or empty. The agent of pod identity answers with `[request]: (Code): text`. */
+/** The error code, or empty. The Pod Identity agent answers with `[request]: (Code): text`. */
 export function codeOf(answer: HttpAnswer): string {
   const [, ofAgent] = /^\[[\w-]*\]: \((\w+)\): /.exec(answer.body.toString('latin1', 0, 200)) ?? [];
   return /^[\w.]{1,64}$/.exec(ofAgent ?? textOf(answer, 'Code'))?.[0] ?? '';
 }
 
-/** The first XML element of this name, or empty. Only for values without characters that XML escapes. */
+/** The text of the first XML element with this name, or empty. XML escapes are not decoded. */
 export function textOf({ body }: HttpAnswer, name: string): string {
   const tag = body.indexOf(`<${name}>`);
   const end = tag < 0 ? -1 : body.indexOf(`</${name}>`, tag);

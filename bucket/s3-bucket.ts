@@ -1,6 +1,6 @@
 /**
- * A bucket of S3. The library reads lists, `signing.ts` signs all requests, and the bytes go through
- * an `HttpClient`. A request is repeated a few times if the network or the server fails.
+ * An S3 bucket. The library s3mini lists objects, `signing.ts` signs all requests, and the bytes go
+ * through an `HttpClient`. A request is repeated a few times if the network or the server fails.
  */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -23,16 +23,16 @@ import { requireRange, requireWholeList, requireWholeObject } from './whole-answ
 
 const PAGE_OBJECTS = 1000;
 const RETRY_PAUSES_MS = [200, 1000, 3000];
-/** A storage throttles for a while, and one failed request wastes the upload of a whole file. */
+/** Pauses after throttling. They are long, because one failed request wastes a whole upload. */
 const THROTTLED_PAUSES_MS = [200, 500, 1000, 2000, 4000, 8000];
-/** A restore must not lose hours of work because the kubelet takes a minute to bring new keys. */
+/** Pauses while keys are refused. The kubelet may need a minute to deliver new keys during a restore. */
 const KEY_PAUSES_MS = [...RETRY_PAUSES_MS, 10_000, 20_000, 30_000, 60_000];
-/** The silence allowed in each attempt. A consumer waits, and a new connection mostly answers at once. */
+/** Idle timeout of each attempt to read a range. It starts short, because a consumer is waiting. */
 const PART_SILENT_MS = [2000, 4000, 8000, 16_000];
 const IDLE_CONNECTIONS_MAX = 64;
 const NO_BODY = Buffer.alloc(0);
 
-/** Names the next page of a list. Tencent COS documents only the older `marker`. */
+/** The query parameter for the next page of a list. Tencent COS documents only the older `marker`. */
 type PageParameter = 'continuation-token' | 'marker';
 
 export interface Account {
@@ -40,7 +40,7 @@ export interface Account {
   readonly url: string;
   /** The URL with the bucket in the host name, for servers that refuse the bucket in the path. */
   readonly virtualUrl: string;
-  /** Empty, or ends with a slash. */
+  /** The prefix of all keys. It is empty or ends with a slash. */
   readonly folder: string;
   readonly region: string;
   readonly source: KeySource;
@@ -54,7 +54,7 @@ export class S3Bucket implements Bucket {
   readonly #http: HttpClient;
   #url: string;
   #pageParameter: PageParameter = 'continuation-token';
-  /** Before the first success, refused keys are a mistake in the settings, and are reported at once. */
+  /** Whether any request has succeeded. Until then, refused keys mean wrong settings: no retries. */
   #hasSucceeded = false;
 
   constructor(parts: KeyParts, account: Account) {
@@ -105,7 +105,7 @@ export class S3Bucket implements Bucket {
     const headers = {
       'content-length': String(body.length),
       'content-type': 'application/octet-stream',
-      // With this header the server refuses bytes that were damaged on their way.
+      // This header makes the server refuse a body that was damaged in transit.
       'content-md5': await this.#md5Of(body),
     };
     await this.#attempt('write', key, (whole) =>
@@ -129,7 +129,7 @@ export class S3Bucket implements Bucket {
     return undefined;
   }
 
-  /** The library knows no session tokens. Without keys, it leaves its requests unsigned. */
+  /** The library gets no keys, as it does not support session tokens. We sign its requests instead. */
   #lister(): S3mini {
     return new S3mini({
       accessKeyId: '',
@@ -163,7 +163,7 @@ export class S3Bucket implements Bucket {
         if (pauseMs === undefined) {
           throw new BucketError(`Cannot ${verb} ${url}/${whole}: ${message}`);
         }
-        // The random part keeps requests that have failed together from being repeated together.
+        // Add jitter, so that requests that failed together are not repeated together.
         await sleep(runtime.clock, pauseMs + runtime.random.below(pauseMs / 2), signal);
       }
     }
@@ -201,7 +201,7 @@ export class S3Bucket implements Bucket {
   }
 }
 
-/** The library treats a page without a token as the last page. */
+/** How to ask for the next page. Throws if there is no way, as the library would just stop there. */
 function findPageParameter(url: URL, answer: HttpAnswer): PageParameter | undefined {
   if (textOf(answer, 'IsTruncated') !== 'true') return undefined;
   if (textOf(answer, 'NextContinuationToken') !== '') return 'continuation-token';

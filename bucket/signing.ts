@@ -12,7 +12,7 @@ export interface Keys {
   readonly expiresMs?: number;
 }
 
-/** A proxy may change the length. The type must be signed, or Ceph refuses the request. */
+/** The length is not signed, as a proxy may change it. The type must be signed for Ceph. */
 const UNSIGNED_HEADERS = new Set(['content-length']);
 
 export async function signRequest(
@@ -36,7 +36,7 @@ export async function signRequest(
       hostname: url.hostname,
       path: url.pathname,
       query: Object.fromEntries(url.searchParams),
-      // The signed Content-MD5 protects the body.
+      // The payload need not be signed, because the signed Content-MD5 protects it.
       headers: { ...request.headers, host: url.host, 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' },
     },
     { signingDate: new Date(nowMs), unsignableHeaders: UNSIGNED_HEADERS },
@@ -44,7 +44,7 @@ export async function signRequest(
   return { ...request, headers };
 }
 
-/** Node's hashes in the form that the signer takes. It passes only texts and byte arrays. */
+/** Adapts Node's hashes to the signer's interface. The signer passes only strings and byte arrays. */
 class Sha256 {
   readonly #hash: Hash | ReturnType<typeof createHmac>;
 

@@ -1,10 +1,12 @@
-/** Checks that a successful answer is complete. A cut answer must not be mistaken for a short answer. */
+/**
+ * Checks that a successful answer is complete. A truncated answer must not be mistaken for a short one.
+ */
 import type { HttpAnswer } from '../runtime/mod.ts';
 import { Refusal } from './refusals.ts';
 
 const CONTENT_RANGE = /^bytes (\d+)-(\d+)\/(\d+|\*)$/;
 
-/** Without a length or chunks, only the end of the connection ends the body. */
+/** Requires a length or chunks. Otherwise a broken connection would look like the body's end. */
 export function requireWholeObject({ headers, status }: HttpAnswer): void {
   const isChunked = /chunked$/i.test(headers['transfer-encoding'] ?? '');
   if (status === 200 && (isChunked || headers['content-length'] !== undefined)) return;
@@ -14,7 +16,7 @@ export function requireWholeObject({ headers, status }: HttpAnswer): void {
   );
 }
 
-/** The range may be shorter only at the end of the object. */
+/** Requires the range that was asked for. It may be shorter only at the end of the object. */
 export function requireRange(answer: HttpAnswer, position: number, bytes: number): void {
   const { body, headers, status } = answer;
   if (status === 200) {
@@ -31,7 +33,7 @@ export function requireRange(answer: HttpAnswer, position: number, bytes: number
   throw new Refusal('the answer has another range; check the proxies before the storage', 'wait');
 }
 
-/** The library treats a page that is not a list as an empty list, and a cut page as the last page. */
+/** Requires a complete list. The library would take a non-list as empty, and a cut page as last. */
 export function requireWholeList({ body }: HttpAnswer): void {
   if (!body.includes('ListBucketResult')) throw new Error('no list');
   if (body.indexOf('ListBucketResult') < body.lastIndexOf('ListBucketResult')) return;

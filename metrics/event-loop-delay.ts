@@ -1,7 +1,7 @@
 /**
- * prom-client reads the event loop's delay from a measurement in Node, and resets it at each
- * scrape. Until the measurement has a sample, its minimum is 2⁶³ ns and its mean is NaN. Such
- * values are left out.
+ * prom-client reads the event loop's delay from a measurement in Node, and resets it at each scrape.
+ * Until the measurement has a sample, its minimum is 2⁶³ ns and its mean is NaN. This file leaves those
+ * two values out.
  */
 import type { Metric, Registry } from 'prom-client';
 

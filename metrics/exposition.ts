@@ -1,13 +1,13 @@
 /**
- * The text of `/metrics`: our series, and prom-client's metrics of the process (CPU, memory, event
- * loop lag, garbage collection, file descriptors) under their usual names.
+ * The text of `/metrics`: our series, and prom-client's metrics of the process (CPU, memory, event loop
+ * lag, garbage collection, file descriptors) under their usual names.
  *
- * A broker with many topics has a hundred thousand lines. They are produced in parts, and the
- * process serves requests between two parts. So the values of a page are not all read at the same
- * moment, but those of one series are.
+ * A broker with many topics has a hundred thousand lines. They are produced in parts, and the process
+ * serves requests between two parts. So the values of a page are not all read at the same moment, but
+ * the values of one series are.
  *
- * Loaded only at the first scrape: prom-client costs about 30 ms and 13 MiB, which a start, or a
- * process that is never scraped, should not pay.
+ * This module is loaded only at the first scrape, because prom-client costs about 30 ms and 13 MiB.
+ * That keeps startup fast, and saves memory in a process that is never scraped.
  */
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { hideUnmeasuredDelays } from './event-loop-delay.ts';
@@ -16,7 +16,7 @@ import { mergePages, PART_SERIES, printPage } from './pages.ts';
 import type { MetricsRegistry } from './registry.ts';
 import { writeMetrics } from './text.ts';
 
-/** Each write costs a compressor a round trip to its thread. */
+/** Writes are large, because each write to the compressor costs a round trip to its thread. */
 const WRITE_BYTES = 1024 * 1024;
 const NOTHING = Buffer.alloc(0);
 

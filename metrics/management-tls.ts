@@ -17,7 +17,7 @@ export class ManagementTls {
   readonly #certificates: Certificates;
   readonly #isEnforced: boolean;
   readonly #verifiesClients: boolean;
-  /** The connection below each TLS socket. */
+  /** The TCP connection that carries each TLS socket. */
   readonly #below = new WeakMap<Socket, Socket>();
 
   /** Undefined if TLS is disabled. Throws a `TlsError` that says which file is wrong. */
@@ -37,7 +37,7 @@ export class ManagementTls {
     this.#verifiesClients = trusted !== '';
   }
 
-  /** Lets a new server take both kinds of connections, by their first byte. */
+  /** Makes a new server accept both TLS and plain HTTP, which it tells apart by the first byte. */
   addTo(server: Server): void {
     const [serve] = server.listeners('connection') as [(socket: Socket) => void];
     server.off('connection', serve).on('connection', (socket) => {
@@ -71,7 +71,8 @@ export class ManagementTls {
       requestCert: this.#verifiesClients,
       rejectUnauthorized: false,
     });
-    // Undocumented, but the only report of a broken record. Node would buffer all input after it.
+    // This undocumented event is the only report of a broken TLS record. If the socket stayed open,
+    // Node would buffer all further input.
     secure.on('_tlsError', () => secure.destroy());
     this.#below.set(secure, socket);
     return secure;

@@ -1,6 +1,7 @@
 /**
- * The management port of a role: `/metrics`, `/livez` and `/readyz` over HTTP. One of the few files
- * that use the machine without a `Runtime`: the guarantees of a cluster do not depend on it.
+ * The management port of a role: `/metrics`, `/livez` and `/readyz` over HTTP. This is one of the few
+ * files that use the machine without a `Runtime`, because no guarantee of a cluster depends on this
+ * port.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -12,7 +13,7 @@ import type { MetricsRegistry } from './registry.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 const CONNECTIONS_MAX = 64;
-/** How long a scrape works before the process serves others. */
+/** How long a scrape runs before it lets the process serve other requests. */
 const TURN_MS = 2;
 /** Matches gzip in `Accept-Encoding`, unless its weight is 0. */
 const GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
@@ -20,7 +21,7 @@ const GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 export interface ManagementOptions {
   /** Port 0 selects any free port. */
   readonly address: Address;
-  /** Also serves `/metrics`, and nothing else, at the address of RocketMQ's own exporter. */
+  /** A second address that serves only `/metrics`, in place of RocketMQ's own exporter. */
   readonly exporterAddress?: Address | undefined;
   /** The reasons to restart the process; empty if there are none. */
   readonly live: () => readonly string[];
@@ -107,7 +108,7 @@ function listen(
   { internalErrors, tls }: ManagementOptions,
   route: Route,
 ): Promise<Management> {
-  // `import` of node:http also loads its WebSocket and thereby fetch: 25 ms and 13 MiB more.
+  // Avoid `import`, which would also load WebSocket and fetch: 25 ms and 13 MiB more.
   const http = process.getBuiltinModule('node:http');
   const server = http.createServer({ requestTimeout: 5_000, maxHeaderSize: 8_192 });
   server.on('request', (request, response) => {

@@ -1,10 +1,10 @@
 /**
- * Counts the metrics of a table of rows. A series is looked up once by its labels and then updated
- * with plain additions: no event allocates, looks up or formats anything. Only a scrape reads the
- * values.
+ * Counts the metrics that a table of `rows.ts` declares. A series is looked up once by its labels and
+ * then updated with plain additions: no event allocates, looks up or formats anything. Only a scrape
+ * reads the values.
  *
- * Bound: an instrument holds `seriesMax` series. Labels come from outside (topics, groups), so all
- * further series are counted together in one whose labels are all `overflow`.
+ * Bound: an instrument holds at most `seriesMax` series. Labels come from outside (topics, groups), so
+ * all further series are counted together in one series whose labels are all `overflow`.
  */
 import type { Kind, Row, Rows } from './rows.ts';
 import { CounterSeries, GaugeSeries, HistogramSeries } from './series.ts';
@@ -63,7 +63,7 @@ export function meter<const T extends Rows>(rows: T, seriesMax = SERIES_MAX): Me
     );
     return [name, instrument] as const;
   });
-  // `entries` loses the types of the single instruments.
+  // The cast is needed because `entries` loses the types of the individual instruments.
   return Object.fromEntries(instruments) as unknown as Meter<T>;
 }
 
@@ -100,7 +100,7 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
     return series;
   }
 
-  /** Returns a faster `labelled`, for series whose labels all follow from one text. */
+  /** Returns a faster version of `labelled`, for series whose labels are all derived from one string. */
   lookupBy(labelsOf: (text: string) => Labels<Label>): (text: string) => Series {
     const known = new Map<string, Series>();
     this.#lookups.push(known);
@@ -136,7 +136,7 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
     }
   }
 
-  /** Yields all counted and observed series, and a pause for work that gave no series. */
+  /** Yields all counted and observed series. Yields a pause after work that produced no series. */
   *steps(): Generator<Reading | Pause> {
     for (const { labels, series } of this.read()) {
       yield { labels, value: series instanceof HistogramSeries ? series : series.value };

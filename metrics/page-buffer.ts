@@ -1,6 +1,6 @@
 /**
- * Collects the bytes of a page of metrics. Joining and encoding 30 MB of strings costs several times
- * as much, most of it for garbage collection.
+ * Collects the bytes of a page of metrics. Joining and encoding 30 MB of strings instead would cost
+ * several times as much, mostly for garbage collection.
  */
 const INITIAL_BYTES = 16 * 1024;
 const ASCII_END = 0x80;
@@ -10,7 +10,7 @@ const BYTES_PER_UNIT_MAX = 3;
 
 const WORD_BYTES = 8;
 
-/** A text that many lines have. It is kept as doubles, the widest values that V8 moves inline. */
+/** A text that many lines contain. It is stored as doubles, the widest values that V8 copies inline. */
 export class FixedText {
   readonly words: number[] = [];
   readonly bytes: number;
@@ -19,7 +19,7 @@ export class FixedText {
     this.bytes = Buffer.byteLength(text);
     const padded = Buffer.alloc(this.bytes + WORD_BYTES);
     padded.write(text);
-    // The bits of a NaN may change, but no UTF-8 text reads as a NaN in this byte order.
+    // The bits of a NaN might not be preserved, but no UTF-8 text reads as a NaN in this byte order.
     for (let at = 0; at < this.bytes; at += WORD_BYTES) this.words.push(padded.readDoubleLE(at));
   }
 }
@@ -39,7 +39,7 @@ export class PageBuffer {
     this.length += bytes;
   }
 
-  /** For short texts, where a loop is faster than a call of Node. */
+  /** Adds a short text. For short texts, a loop is faster than a call into Node. */
   addText(text: string): void {
     this.#reserve(BYTES_PER_UNIT_MAX * text.length);
     const buffer = this.#buffer;
@@ -97,14 +97,14 @@ export class PageBuffer {
     this.length += end - start;
   }
 
-  /** Empties the buffer. The result is valid until more is added. */
+  /** Returns the content and empties the buffer. The result is valid until more is added. */
   take(): Buffer {
     const bytes = this.#buffer.subarray(0, this.length);
     this.length = 0;
     return bytes;
   }
 
-  /** Also reserves room for the excess bytes of a last word. */
+  /** Makes room for `bytes`, plus one word, because fixed texts are copied in whole words. */
   #reserve(bytes: number): void {
     if (this.length + bytes + WORD_BYTES > this.#capacity) this.#grow(bytes);
   }

@@ -1,6 +1,6 @@
 /**
- * Metrics of several roles on one page, such as those of the brokers of a container. Each role prints
- * its own page, with its own labels. Prometheus wants all lines of a metric together, under one head.
+ * Metrics of several roles on one page, such as the brokers of a container. Each role prints its own
+ * page, with its own labels. Prometheus wants all lines of a metric together, under one header.
  */
 import { PageBuffer } from './page-buffer.ts';
 import type { MetricsRegistry } from './registry.ts';
@@ -8,10 +8,10 @@ import { writeMetrics } from './text.ts';
 
 /** Series per part. A series may take a tenth of a millisecond if its value is read from the log. */
 export const PART_SERIES = 200;
-/** Line ends in values of labels are escaped, so this only occurs at the start of a metric. */
+/** Matches only at the start of a metric, because line ends in label values are escaped. */
 const HEAD = '\n# HELP ';
 
-/** The whole page of a registry. Its role can work during each `pause`. */
+/** Prints the whole page of a registry. The process can do other work during each `pause`. */
 export async function printPage(
   registry: MetricsRegistry,
   pause: () => Promise<void>,

@@ -18,7 +18,7 @@ export interface Family {
   readonly doc: string;
   readonly labels: readonly string[];
   readonly samples: () => Iterable<Sample>;
-  /** Yields the series, and a pause for work that gave no series. */
+  /** Yields the series. Yields a pause after work that produced no series. */
   readonly steps: () => Iterable<Reading | Pause>;
 }
 
@@ -33,7 +33,7 @@ export class MetricsRegistry {
     this.labels = labels;
   }
 
-  /** Adds the series of a meter. A name that already exists is a mistake in the tables. */
+  /** Adds the metrics of a meter. A duplicate name is a bug in the tables. */
   add<T extends Rows>(meter: Meter<T>): Meter<T> {
     for (const instrument of Object.values<unknown>(meter)) {
       if (!(instrument instanceof Instrument)) continue;

@@ -41,7 +41,7 @@ export class HistogramSeries {
     return total;
   }
 
-  /** The upper bound of a bucket, as its label `le` has it. */
+  /** The upper bound of a bucket, as text for the label `le`. */
   boundText(place: number): string {
     return place < this.bounds.length ? String(this.bounds[place]) : '+Inf';
   }

@@ -5,18 +5,18 @@ import { escaped, FixedText, type PageBuffer } from './page-buffer.ts';
 import type { Family, MetricsRegistry } from './registry.ts';
 import type { HistogramSeries } from './series.ts';
 
-/** A label of the first line of a metric. Most lines have the same name, and many the same value. */
+/** A cached label from a metric's first line. Most lines repeat its name, and many its value. */
 interface FirstLabel {
   readonly name: string;
   readonly value: string;
-  /** The text from the separator to the opening quote, and the text up to the closing quote. */
+  /** `start` runs from the separator to the opening quote; `whole` runs on to the closing quote. */
   readonly start: FixedText;
   readonly whole: FixedText;
 }
 
 /**
- * Yields after each part, because a broker with many topics has a hundred thousand series. Work that
- * produced no line counts like a series.
+ * Writes all series, and yields after each part, because a broker with many topics has a hundred
+ * thousand series. A pause of a collector counts as one series.
  */
 export function* writeMetrics(
   registry: MetricsRegistry,
@@ -40,7 +40,7 @@ export function* writeMetrics(
 class FamilyLines {
   readonly #page: PageBuffer;
   readonly #name: FixedText;
-  /** All labels of a series that has no labels of its own. */
+  /** The label text for a series that has only the shared labels. */
   readonly #alone: FixedText;
   /** The end of a line's labels, with the space before its value. */
   readonly #endText: string;
@@ -50,7 +50,7 @@ class FamilyLines {
   readonly #firstLabels: FirstLabel[] = [];
 
   constructor({ name, labels }: Family, shared: Reading['labels'], page: PageBuffer) {
-    // Prometheus drops the whole page if a line has a label twice.
+    // Leave out shared labels that the metric has itself. Prometheus drops a page with a duplicate.
     const others = Object.entries(shared).filter(([label]) => !labels.includes(label));
     const text = others.map(([label, value]) => `${label}="${escaped(value)}"`).join(',');
     this.#page = page;
@@ -71,7 +71,7 @@ class FamilyLines {
     page.addValue(value);
   }
 
-  /** Continues after the name. Later lines copy the name and the labels from the first one. */
+  /** Writes a histogram, after its name. Later lines copy name and labels from the first line. */
   #writeHistogram(labels: Reading['labels'], series: HistogramSeries): void {
     const page = this.#page;
     const { counts, sum } = series;
@@ -105,7 +105,7 @@ class FamilyLines {
     page.addValue(value);
   }
 
-  /** Begins the labels of a line, if the series has any. */
+  /** Writes the series' own labels. Returns false if it has none. */
   #writeLabels(labels: Reading['labels']): boolean {
     let place = 0;
     for (const name in labels) {

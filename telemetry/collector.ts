@@ -1,6 +1,6 @@
 /**
- * Sends one kind of data to an OpenTelemetry collector by OTLP over gRPC, one request at a time.
- * A request that fails is not repeated. The values of headers are secrets: no log line has them.
+ * Sends one kind of data to an OpenTelemetry collector by OTLP over gRPC, one request at a time. A
+ * request that fails is not repeated. The values of headers are secrets: they are never logged.
  */
 import { parseTarget } from '../config/mod.ts';
 import { GRPC_STATUS, GrpcClient } from '../grpc/mod.ts';
@@ -52,7 +52,7 @@ export class Collector {
   readonly #wrongHeaders: SampledWarning;
   #isClosed = false;
 
-  /** Throws a `TlsError` if the file of authorities is unusable. */
+  /** Throws a `TlsError` if the file of certificate authorities is unusable. */
   constructor(runtime: Runtime, settings: CollectorSettings, destination: Destination) {
     const { signal, target } = destination;
     const parsed = parseTarget(target);
@@ -69,7 +69,7 @@ export class Collector {
     this.#wrongHeaders = new SampledWarning(runtime, 'Left out headers for the collector');
   }
 
-  /** Resolves with whether there is a connection to the collector now. */
+  /** Connects if necessary. Resolves with true if there is a connection to the collector. */
   async reach(): Promise<boolean> {
     try {
       await this.#client.connect(this.#destination.timeoutMs);
@@ -81,7 +81,7 @@ export class Collector {
     }
   }
 
-  /** Resolves with the number of items that the collector has rejected; undefined if all failed. */
+  /** Resolves with the number of items that the collector rejected; undefined if the request failed. */
   async send(message: Buffer): Promise<number | undefined> {
     const { signal, timeoutMs } = this.#destination;
     try {
@@ -103,7 +103,7 @@ export class Collector {
     return undefined;
   }
 
-  /** Gives `last` this long to finish, and closes the connection. */
+  /** Waits up to `waitMs` for `last`, and then closes the connection. */
   async closeAfter(last: Promise<void>, waitMs: number): Promise<void> {
     const late = Promise.withResolvers<void>();
     const timer = this.#runtime.clock.after(waitMs, late.resolve);
@@ -145,7 +145,7 @@ export class Collector {
   }
 }
 
-/** A collector may quote the token that it refuses. */
+/** Removes header values from `reason`, because a collector may quote the token that it refuses. */
 function withoutValues(reason: string, headers: readonly Header[]): string {
   return headers
     .flatMap(([, value]) => value.split(/ +/))
@@ -158,7 +158,7 @@ function withTls(runtime: Runtime, { otlpTrustCertPath: trusted }: CollectorSett
   return overTls(runtime, { certificates, verifiesServer: true, protocols: ['h2'] });
 }
 
-/** The responses of both services have the same form. Throws `MalformedFrame`. */
+/** Parses a response of the trace or the metrics service. Throws `MalformedFrame`. */
 function readRejected(response: Buffer): { count: number; reason: string } {
   const reader = new WireReader(response, 0, response.length);
   const rejected = { count: 0, reason: '' };

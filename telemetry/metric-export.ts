@@ -1,5 +1,5 @@
 /**
- * Sends all metrics to a collector at each interval, and once more at the stop. One request is in
+ * Sends all metrics to a collector at each interval, and once more at shutdown. Only one request is in
  * memory at a time. An export ends at its first failed request. Exports never overlap.
  */
 import type { ConfigOf, metricExportOptions } from '../config/mod.ts';
@@ -11,7 +11,7 @@ import type { Source } from './otlp.ts';
 
 type MetricSettings = ConfigOf<typeof metricExportOptions>;
 
-/** The most that a slow collector delays a stop. */
+/** Maximum time for which a slow collector can delay shutdown. */
 const STOP_MS = 1000;
 
 export class MetricExport {
@@ -23,7 +23,7 @@ export class MetricExport {
   #running: Promise<void> | undefined;
   #isStopped = false;
 
-  /** Undefined if the export is off. Throws a `TlsError` if the file of authorities is unusable. */
+  /** Undefined if the export is off. Throws a `TlsError` if the file of trusted CAs is unusable. */
   static of(
     runtime: Runtime,
     settings: MetricSettings,
@@ -34,7 +34,7 @@ export class MetricExport {
     if (settings.metricsGrpcExporterTarget !== '') {
       return new MetricExport(runtime, settings, registry, source);
     }
-    // Only a warning, because RocketMQ starts with this setting too.
+    // This is only a warning, because RocketMQ starts with this setting too.
     runtime.log.warn('Exports no metrics: metricsGrpcExporterTarget is empty; expected a URL');
     return undefined;
   }
@@ -84,7 +84,7 @@ export class MetricExport {
   }
 
   async #export(): Promise<void> {
-    // Differences are taken only if they can be sent.
+    // Connect first, because reading the metrics resets their deltas, which would then be lost.
     if (!(await this.#collector.reach()) || this.#isStopped) return;
     for (const step of this.#points.requests()) {
       if (!Buffer.isBuffer(step)) await (step ?? endOfTurn(this.#runtime.clock));

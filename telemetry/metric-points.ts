@@ -1,19 +1,19 @@
 /**
- * Encodes the series of a registry as OTLP requests, with the names, units and types of attributes
- * that RocketMQ exports.
+ * Encodes the series of a registry as OTLP requests, with the names, units and types of attributes that
+ * RocketMQ exports.
  *
- * Bounds: a request has at most `pointsMax` points, and ends at the first point beyond
- * `REQUEST_BYTES`. For differences, the last values of `BASELINES_MAX` series of each metric are kept.
+ * Bounds: a request has at most `pointsMax` points, and ends at the first point beyond `REQUEST_BYTES`.
+ * To compute deltas, the last values of `BASELINES_MAX` series of each metric are kept.
  */
 import type { Family, HistogramSeries, MetricsRegistry, Reading } from '../metrics/mod.ts';
 import { OtlpWriter, type Source, TAG } from './otlp.ts';
 
 /** Collectors refuse requests above 4 MiB by default. */
 const REQUEST_BYTES = 1024 * 1024;
-/** A slice takes a quarter of a millisecond, or more if the values are read from the log. */
+/** Series per slice. A slice takes 0.25 ms, or more if the values are read from the log. */
 const SERIES_PER_SLICE = 100;
 const BASELINES_PER_SLICE = 5000;
-/** Twice the series that a metric can have. */
+/** Twice the maximum number of series of a metric. */
 const BASELINES_MAX = 100_002;
 const TEMPORALITY = { delta: 1, cumulative: 2 };
 const FLAG_LABELS: ReadonlySet<string> = new Set(['is_system', 'is_retry', 'is_long_polling']);
@@ -28,7 +28,7 @@ const IRREGULAR: Readonly<Record<string, readonly [name: string, unit: string]>>
 export interface PointOptions {
   readonly source: Source;
   readonly pointsMax: number;
-  /** Counters and histograms have the differences since their last export. */
+  /** Whether counters and histograms report the change since their last export. */
   readonly isDelta: boolean;
   readonly startMs: number;
   readonly nowMs: () => number;
@@ -42,9 +42,9 @@ interface Baseline {
 
 interface History {
   readonly baselines: Map<string, Baseline & { readonly round: number }>;
-  /** Counts the exports of the metric. */
+  /** Number of exports of the metric so far. */
   round: number;
-  /** When the last complete export of the metric began. A series without a baseline is newer. */
+  /** When the metric's last complete export began. A series without a baseline was created later. */
   sinceMs: number;
 }
 
@@ -66,9 +66,9 @@ export class MetricPoints {
   }
 
   /**
-   * Yields requests, promises to wait for, and `undefined` where others should get a turn. A request
-   * is valid until the next step. If the caller stops early, the remaining series keep their
-   * differences for the next export.
+   * Yields requests, promises to wait for, and `undefined` where the caller should let other work run.
+   * A request is valid until the next step. If the caller stops early, the remaining series keep their
+   * deltas for the next export.
    */
   *requests(): Generator<Buffer | Promise<void> | undefined> {
     this.#writer.clear();
@@ -111,7 +111,7 @@ export class MetricPoints {
     return history;
   }
 
-  /** Encodes the shared labels after the request so far, and then removes them from the writer. */
+  /** Encodes the shared labels, using the free space after the current request as scratch memory. */
   #encodeShared({ kind, labels: own }: Family): Buffer {
     const writer = this.#writer;
     const { at } = writer;
@@ -185,13 +185,15 @@ export class MetricPoints {
   }
 }
 
-/** RocketMQ's Prometheus names are its OTLP names followed by the unit. Gantry's names stay the same. */
+/**
+ * The OTLP name and unit. RocketMQ's Prometheus names end in the unit; Gantry's are used as they are.
+ */
 function nameOf(shown: string): readonly [name: string, unit: string] {
   const [, name = shown, unit = ''] = /^(rocketmq_.*)_(bytes|(?:milli)?seconds)$/.exec(shown) ?? [];
   return IRREGULAR[shown] ?? [name, unit];
 }
 
-/** The label of the series for overflow stays a text. */
+/** Converts a label value to RocketMQ's attribute type. The value `overflow` stays a string. */
 function valueOf(label: string, text: string): string | number | boolean {
   if (FLAG_LABELS.has(label) && (text === 'true' || text === 'false')) return text === 'true';
   return label === 'queue_id' && /^\d+$/.test(text) ? Number(text) : text;
@@ -201,18 +203,18 @@ function attributeTagOf(kind: Family['kind']): number {
   return kind === 'histogram' ? TAG.histogram.attribute : TAG.number.attribute;
 }
 
-/** Makes `now` the baseline. Returns the differences, and the time at which they began. */
+/** Makes `now` the baseline. Returns the deltas, and the time from which they count. */
 function advance({ baselines, round, sinceMs }: History, key: string, now: Baseline): Baseline {
   const before = baselines.get(key);
   baselines.set(key, { values: now.values, atMs: now.atMs, round });
   if (baselines.size > BASELINES_MAX) baselines.delete(baselines.keys().next().value as string);
   const values = now.values.map((value, at) => value - (before?.values[at] ?? 0));
-  // A series that was deleted and made again begins at 0.
+  // A series that was deleted and created again starts from 0.
   const isNew = values.some((value) => value < 0);
   return { values: isNew ? now.values : values, atMs: before?.atMs ?? sinceMs };
 }
 
-/** A metric keeps its type of value. RocketMQ's metrics are whole numbers, Gantry's may have fractions. */
+/** Writes RocketMQ's metrics as integers and Gantry's as doubles, so a metric's type never changes. */
 function writeNumber(writer: OtlpWriter, { name }: Family, value: number): void {
   const isWhole = name.startsWith('rocketmq_');
   writer.varint(isWhole ? TAG.number.int : TAG.number.double);

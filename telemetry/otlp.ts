@@ -11,7 +11,7 @@ const fixed = (field: number): number => field * 8 + WIRE.fixed64;
 const nested = (field: number): number => field * 8 + WIRE.delimited;
 
 export const TAG = {
-  /** From a request down to its spans or metrics. */
+  /** The fields on the path from a request down to its spans or metrics. */
   request: { ofResource: nested(1), resource: nested(1), ofScope: nested(2), item: nested(2) },
   resource: { attribute: nested(1) },
   scope: { scope: nested(1), name: nested(1), schemaUrl: nested(3) },
@@ -59,11 +59,11 @@ export const TAG = {
 
 const WORD = 2 ** 32;
 
-/** Who sends: `service.name` is `gantry-` and the role. */
+/** The sender of the data. Its `service.name` is `gantry-` plus the role. */
 export interface Source {
   readonly role: 'broker' | 'controller' | 'proxy';
   readonly cluster: string;
-  /** Differs between the replicas of a group. */
+  /** Tells the replicas of a group apart. */
   readonly instance: string;
 }
 
@@ -84,12 +84,12 @@ export class OtlpWriter extends WireWriter {
     this.varint(value);
   }
 
-  /** A fixed64 or sfixed64, without a tag. */
+  /** Writes a fixed64 or sfixed64, without a tag. */
   long(value: number): void {
     this.fixed64(Math.floor(value / WORD), value);
   }
 
-  /** Nanoseconds since the epoch do not fit into a double, so this is exact to a quarter of a microsecond. */
+  /** Writes a time in nanoseconds. A double limits the precision to a quarter of a microsecond. */
   time(tag: number, ms: number): void {
     this.varint(tag);
     this.long(Math.max(0, ms) * 1e6);

@@ -22,7 +22,7 @@ import { type Attributes, OtlpWriter, type Source, TAG } from './otlp.ts';
 
 type TracingSettings = CollectorSettings & ConfigOf<typeof tracingOptions>;
 
-/** What all spans of a message say about it. */
+/** The facts about a message that all of its spans report. */
 export interface TracedMessage {
   readonly context: TraceContext;
   readonly topic: string;
@@ -31,7 +31,7 @@ export interface TracedMessage {
 }
 
 export interface Span {
-  /** The name of the span is this operation and the topic. */
+  /** The span's name is this operation plus the topic. */
   readonly operation: string;
   readonly message: TracedMessage;
   /** Whether the span covers the work for a request. */
@@ -39,10 +39,10 @@ export interface Span {
   readonly startMs: number;
   readonly endMs: number;
   readonly group?: string | undefined;
-  /** From `keysOf`. */
+  /** The message's keys, as `keysOf` returns them. */
   readonly keys?: readonly string[] | undefined;
   readonly attributes?: Attributes;
-  /** A code or a fixed text. The text of a refusal may quote properties of the message. */
+  /** An error code or a fixed text. Never pass a refusal's text, which may quote message properties. */
   readonly error?: string | undefined;
 }
 
@@ -60,12 +60,12 @@ const KIND = { internal: 1, server: 2 };
 const STATUS_ERROR = 2;
 const SECOND_MS = 1000;
 const TIMEOUT_MS = 10_000;
-/** The most that a slow collector delays a stop. */
+/** Maximum time for which a slow collector can delay shutdown. */
 const STOP_MS = 1000;
 const REQUEST_SPANS_MAX = 512;
-/** About eight seconds at the default limit. */
+/** This holds about eight seconds of spans at the default rate limit. */
 const QUEUE_BYTES_MAX = 4 * 1024 * 1024;
-/** The limit for texts of clients, so that a request stays below a collector's limit of 4 MiB. */
+/** Maximum length of texts from clients, so that a request stays below a collector's 4 MiB limit. */
 const TEXT_LENGTH_MAX = 255;
 const KEYS_MAX = 4;
 
@@ -81,12 +81,12 @@ export class SpanExport {
   readonly #queue: Buffer[] = [];
   #queueBytes = 0;
   #spansOfSecond = 0;
-  /** This timer runs only after a span. */
+  /** Ends the current second. It runs only if there was a span. */
   #second: Timer | undefined;
   #sending: Promise<void> | undefined;
   #isStopped = false;
 
-  /** Throws a `TlsError` if the file of authorities is unusable. */
+  /** Throws a `TlsError` if the file of certificate authorities is unusable. */
   constructor(
     runtime: Runtime,
     settings: TracingSettings,
@@ -107,8 +107,8 @@ export class SpanExport {
   }
 
   /**
-   * Returns the context in `bytes[start, end)` if its message gets a span now, and counts the span
-   * towards the limit. Otherwise nothing is allocated.
+   * Returns the trace context in `bytes[start, end)` if its message gets a span, and counts the span
+   * towards the limit. Otherwise returns undefined and allocates nothing.
    */
   admitBytes(bytes: Buffer, start: number, end: number, stage: Stage): TraceContext | undefined {
     if (!isSampled(bytes, start, end, this.#settings.tracingRatio)) return undefined;
@@ -143,7 +143,7 @@ export class SpanExport {
     return keys?.map((key) => Buffer.from(cut(key)).toString());
   }
 
-  /** For a span that was admitted. */
+  /** Queues a span that was admitted before. */
   add(span: Span): void {
     if (this.#isStopped || this.#queueBytes >= QUEUE_BYTES_MAX) {
       this.#counts.queueFull.add(1);
@@ -192,9 +192,9 @@ export class SpanExport {
       }));
   }
 
-  /** Goes on while there are spans for a whole request; the rest waits for the end of its second. */
+  /** Keeps sending while there are enough spans for a full request. The rest waits for the timer. */
   async #sendQueue(): Promise<void> {
-    // Not in the middle of the request that has filled the queue.
+    // Yield first, so that sending does not run inside the request that has filled the queue.
     await Promise.resolve();
     for (
       let least = 1;

@@ -5,7 +5,7 @@ const whitelist = { fallback: '', pattern: /^[\w.,;\s]*$/, expected: 'a list wit
 const folder = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
 const RANGE = String.raw`[\da-fA-F.:]+(?:/\d{1,3})?`;
 
-/** With this value as the user of the servers, an open broker does not reveal passwords. */
+/** Credentials that mean "no user". A broker without authentication then reveals no passwords. */
 export const NO_USER = '{}';
 
 export const accessOptions = {
@@ -72,7 +72,7 @@ const USERS = {
   innerClientAuthenticationCredentials: ['accessKey', 'secretKey'],
 } as const;
 
-/** Checks these options; call it from the `check` of a schema. It never repeats a password. */
+/** Checks these options; call it from the `check` of a schema. Its messages never show a password. */
 export function checkAccess(config: ConfigOf<typeof accessOptions>): string[] {
   if (!config.authenticationEnabled) {
     const why = 'authorizationEnabled is "true": expected authenticationEnabled=true too';
@@ -86,7 +86,7 @@ export function checkAccess(config: ConfigOf<typeof accessOptions>): string[] {
   });
 }
 
-/** For a server that cannot do its work without the user of the servers; `why` says what would fail. */
+/** Checks that the servers' own user is set, for a server that needs it. `why` says what would fail. */
 export function checkServerUser(config: ConfigOf<typeof accessOptions>, why: string): string[] {
   const { authenticationEnabled, innerClientAuthenticationCredentials, serverUserPath } = config;
   if (!authenticationEnabled || innerClientAuthenticationCredentials || serverUserPath) return [];
@@ -101,7 +101,7 @@ const oldAclFlag = flag({
   doc: "RocketMQ's switch for `plain_acl.yml`, which is not read. `true` is accepted only with `authenticationEnabled` and `authorizationEnabled`.",
 });
 
-/** The switch of ACL 1.0, which brokers and proxies have under different names. */
+/** The option that turns on ACL 1.0. Brokers and proxies have it under different names. */
 export const oldAclOption: Option<boolean> = {
   ...oldAclFlag,
   read: (raw) =>

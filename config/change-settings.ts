@@ -24,7 +24,7 @@ export interface SettingsPlace {
 }
 
 export type SettingsOutcome =
-  /** `unkept` is the reason why a restart will undo the changes; absent if it will not. */
+  /** `unkept` is set if a restart will undo the changes, and gives the reason. */
   | (Updated & { readonly unkept?: string })
   /** `refused` names the failure that the sender gets. */
   | {
@@ -71,7 +71,7 @@ export function changeSettings<T extends Options>(
   return unkept === undefined ? updated : { ...updated, unkept };
 }
 
-/** Returns why the file lacks the changes; undefined if it has them or there is no file. */
+/** Saves the changes. Returns the reason if that is not possible; undefined if saved or no file. */
 function saveToFile({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, string>) {
   if (file === undefined) return undefined;
   try {

@@ -3,7 +3,7 @@
  */
 
 export interface Problem {
-  /** `broker.conf:12`, `environment GANTRY_BROKER_LISTEN_PORT`, `argument 3`, `configuration`. */
+  /** For example `broker.conf:12`, `environment GANTRY_BROKER_LISTEN_PORT` or `argument 3`. */
   readonly place: string;
   /** What is wrong, and what would be right. */
   readonly message: string;
@@ -21,5 +21,5 @@ export class ConfigError extends Error {
   }
 }
 
-/** Reading ends after this many problems, because the hint for each unknown key takes time. */
+/** Reading stops after this many problems, because finding a hint for each unknown key is slow. */
 export const PROBLEMS_MAX = 200;

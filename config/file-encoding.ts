@@ -31,7 +31,7 @@ export function decodeFile(bytes: Uint8Array): DecodedFile {
 export function encodeFile(text: string, { encoding, hasMark }: DecodedFile): Buffer {
   const marked = hasMark ? MARK + text : text;
   if (encoding === 'utf-8') return Buffer.from(marked);
-  // The low byte of a half pair is the original byte, and Latin-1 writes just that byte.
+  // The low byte of each half surrogate pair is the original byte, and Latin-1 writes only that byte.
   if (encoding === 'unknown') return Buffer.from(marked, 'latin1');
   const units = Buffer.from(marked, 'utf16le');
   return encoding === 'utf-16be' ? units.swap16() : units;

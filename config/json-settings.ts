@@ -3,13 +3,13 @@ import { decodeFile } from './file-encoding.ts';
 import type { FileReading, SettingsFile } from './settings-file.ts';
 
 /**
- * RocketMQ's parser allows comments, and a comma before the closing brace. An unterminated text or
- * comment matches too, or else the search would begin again at each of its characters.
+ * RocketMQ's parser allows comments, and a comma before the closing brace. The patterns also match an
+ * unterminated string or comment; otherwise the search would start again at each of its characters.
  */
 const COMMENTS = /\/\/.*|\/\*[^]*?\*\/|("(?:[^"\\]|\\.)*"?|\/\*[^]*)/g;
 const LAST_COMMA = /,(?=\s*\}\s*$)/;
 const TOKENS = /"(?:[^"\\]|\\.)*"?|[\n[\]{}]/g;
-/** `JSON.stringify` is recursive. */
+/** Nesting is limited because `JSON.stringify` is recursive. */
 const DEPTH_MAX = 100;
 
 export function readJsonSettings({ name, text }: SettingsFile): FileReading {
@@ -32,7 +32,7 @@ export function readJsonSettings({ name, text }: SettingsFile): FileReading {
   return { settings, problems: [], notes: [] };
 }
 
-/** The first line of each text in quotes; undefined if the file is nested too deep. */
+/** The line on which each quoted string first appears; undefined if the file is nested too deeply. */
 function findLines(source: string): Map<string, number> | undefined {
   const lines = new Map<string, number>();
   let [line, depth] = [1, 0];
@@ -56,7 +56,7 @@ function parseObject(source: string): Record<string, unknown> | string {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     const message = error.message.replace(/\s+/g, ' ');
-    // This kind of message quotes the text around the fault.
+    // This kind of message quotes the text around the error, which may be a secret.
     const mayTellSecret = message.endsWith('not valid JSON');
     return mayTellSecret ? 'a value is not valid JSON: texts need double quotes' : message;
   }

@@ -32,11 +32,11 @@ export interface Sources {
   readonly file?: SettingsFile | undefined;
   /** `key=value`, as on the command line. */
   readonly assignments?: readonly string[];
-  /** The assignments are words after one of RocketMQ's scripts, and are read like its files. */
+  /** Whether the assignments are arguments of a RocketMQ script. If so, they are read like its files. */
   readonly isFromScript?: boolean | undefined;
-  /** Values from another role of the process. Every other source overrides them, except variables. */
+  /** Values from another role in the process. All sources but RocketMQ's variables override them. */
   readonly inherited?: Readonly<Record<string, unknown>> | undefined;
-  /** Keys that are for another role of the process, which reads the same sources. */
+  /** Whether a key is meant for another role in the process, which reads the same sources. */
   readonly isSkipped?: ((key: string) => boolean) | undefined;
   readonly host: Host;
 }
@@ -93,7 +93,7 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
   };
 }
 
-/** Adds to `values` and `problems`. */
+/** Reads the settings in `given`, and adds the results to `values` and `problems`. */
 function readAll<T extends Options>(
   schema: Schema<T>,
   given: readonly Given[],
@@ -113,7 +113,7 @@ function readAll<T extends Options>(
         problems.push({ place, message });
         break;
       }
-      // RocketMQ reads only the last value of a key.
+      // Ignore a wrong value that a later line overrides, because RocketMQ reads only the last value.
       if (last.get(key) !== one && isKnown(schema, key)) continue;
       setting = readTolerantly(schema, key, raw, mayBeNote);
     }
@@ -133,7 +133,7 @@ function readFile<T extends Options>(schema: Schema<T>, file: SettingsFile): Fil
   return readSettingsFile(file, (key) => isKnown(schema, key));
 }
 
-/** Options that are valid one by one may still contradict each other. */
+/** Checks that the options do not contradict each other. */
 function requireConsistent<T extends Options>(schema: Schema<T>, config: ConfigOf<T>): ConfigOf<T> {
   const wrong = [...(schema.check?.(config) ?? []), ...(schema.checkAtStart?.(config) ?? [])];
   if (wrong.length === 0) return config;
@@ -174,7 +174,7 @@ function fromVariables<T extends Options>(
   });
 }
 
-/** Kubernetes sets such variables for each Service, for example for one named gantry-broker. */
+/** Whether Kubernetes has set this variable for a Service, such as one named `gantry-broker`. */
 function isServiceLink(rest: string, raw: string): boolean {
   return /^(?:tcp|udp|sctp):\/\//.test(raw) || /^(?:\w+_)?(?:SERVICE_|PORT_\d)/.test(rest);
 }
@@ -195,7 +195,7 @@ function fromAssignments<T extends Options>(
         isForRocketmq,
       };
     }
-    // A shell may have split this word off a value with blanks, such as a password.
+    // Hide an unknown word, because a shell may have split it off a password with blanks.
     const shown = isKnown(schema, assignment) || FILE_NAME.test(assignment) ? assignment : HIDDEN;
     if (isForRocketmq && shown === HIDDEN && !LIKE_FILE.test(assignment)) {
       return { key: assignment, raw: '', place, isForRocketmq };

@@ -27,13 +27,13 @@ const GUARDED: readonly (readonly [RegExp, string])[] = [
   [/^(?:diskSpaceCleanForciblyRatio|timerWheelEnable|enableLmq)$/, LOSS],
 ];
 
-/** For these options, the default keeps more data than a lower number does. */
+/** For these options, a value up to the default may be ignored: the default keeps more data. */
 const KEEPING = new Set(['fileReservedTime', 'diskSpaceCleanForciblyRatio']);
 
-/** Begins like a number, and is no IP address. */
+/** Matches a text that begins like a number and is not an IP address. */
 const NUMBER = /^[-+(]?\d(?!\d*\.\d+\.)/;
 
-/** Like `readSetting`, for a setting that was written for RocketMQ. */
+/** Like `readSetting`, but most mistakes are only warnings. For settings written for RocketMQ. */
 export function readTolerantly(
   schema: Keys,
   key: string,
@@ -84,7 +84,7 @@ function holdsAnyway(schema: Keys, key: string, value: string, isMisspelt: boole
   const option = ownMember(schema.options, key);
   if (option === undefined) return readSetting(schema, key, value).kind === 'as it is';
   if (option.type === 'flag' && !isMisspelt) return /^(?:false|no|off|0)$/i.test(value);
-  // `brokerIP=10.0.0.1` is no misspelt `brokerId`.
+  // `brokerIP=10.0.0.1` is not a misspelling of `brokerId`.
   if (isMisspelt && option.type === 'integer' && !NUMBER.test(value)) return true;
   return isMetByDefault(key, option, value);
 }
@@ -96,7 +96,7 @@ function isMetByDefault(key: string, option: Option<unknown>, value: string): bo
   return option.print(fallback).toLowerCase() === value.toLowerCase();
 }
 
-/** A guarded key may follow a prefix, `export` or a lost line end, or be in a nested object. */
+/** Finds a guarded key hidden after a prefix, `export` or a lost line end, or in a nested object. */
 function findHiddenRisk(schema: Keys, key: string, value: string): string | undefined {
   const plain = (text: string): string => text.replace(/[._-]/g, '').toLowerCase();
   const line = plain(`${key} ${value} `).replace(/\W+/g, ' ');

@@ -3,7 +3,7 @@ import { addresses, type ConfigOf, flag, integer, lenient, text } from './option
 
 const period = { java: 'long', min: 100, max: 86_400_000 } as const;
 
-/** The parts of the URL of an address server; a proxy has other names for them. */
+/** The parts of an address server's URL. A proxy has other names for these options. */
 export const addressServer = {
   domain: text({
     fallback: '',

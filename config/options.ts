@@ -13,10 +13,10 @@ export interface Host {
   readonly name: string;
   /** An address of this machine that others can reach. */
   readonly address: string;
-  /** Stands for all addresses of the machine: `::` if it has IPv6; `0.0.0.0` if absent. */
+  /** The wildcard address: `::` if the machine has IPv6. The default is `0.0.0.0`. */
   readonly anyAddress?: string;
   readonly homeFolder: string;
-  /** Where relative paths begin; `homeFolder` if absent. */
+  /** The base of relative paths. The default is `homeFolder`. */
   readonly workingFolder?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
@@ -35,7 +35,7 @@ export interface Derived<T> {
 }
 
 export type Reading<T> =
-  /** `instead` says why this value applies instead of the written one. */
+  /** `instead` is set if this value replaces the written one, and gives the reason. */
   | { readonly value: T; readonly instead?: string }
   /** The setting is treated as missing, for this reason. */
   | { readonly ignored: string }
@@ -45,7 +45,7 @@ export type Reading<T> =
 export interface Option<T> {
   readonly type: string;
   readonly doc: string;
-  /** The option may change while the process runs. Its users must read it again each time. */
+  /** Whether the option may change while the process runs. If so, read it again at each use. */
   readonly live: boolean;
   readonly fallback: T | Derived<T>;
   /** The allowed range or choices, for people; empty if every value of the type is allowed. */
@@ -74,12 +74,11 @@ interface Bounded {
   readonly min: number;
   readonly max: number;
   /**
-   * `refused`: a value outside the bounds is an error. Otherwise the nearest bound applies, as in
-   * RocketMQ where it has bounds, and a value that does not fit Java's type is ignored, as in
-   * RocketMQ.
+   * If this is `refused`, a value outside the bounds is an error. By default the nearest bound applies,
+   * and a value that does not fit Java's type is ignored. RocketMQ does the same.
    */
   readonly outside?: 'refused';
-  /** Java's type of the key if it is not `int`. */
+  /** The key's type in Java, if it is not `int`. */
   readonly java?: 'long';
 }
 
@@ -124,7 +123,7 @@ export function path(row: Row<string>): Option<string> {
   return { ...text({ ...row, pattern: /^(?:\/|[^\\:]+$)/, expected }), settle: absolutePath };
 }
 
-/** Like `path`, for a list with commas. It may be empty. */
+/** Like `path`, for a comma-separated list, which may be empty. */
 export function paths(row: Row<string>): Option<string> {
   const expected = 'paths with "/", separated by ","';
   return {
@@ -139,12 +138,12 @@ export function paths(row: Row<string>): Option<string> {
 }
 
 function absolutePath(given: string, { homeFolder, workingFolder = homeFolder }: Host): string {
-  // An absolute path is not normalized: after a link, `..` does not lead where the text suggests.
+  // Do not normalize an absolute path, because `..` after a symbolic link leads somewhere else.
   if (given.startsWith('/')) return given.replace(/(?<!\/)\/+$/, '') || '/';
   return posix.resolve(workingFolder, given);
 }
 
-/** A text that is never shown: printed as an empty value. */
+/** A text that is never shown. It is printed as an empty value. */
 export function secret(row: Row<string>): Option<string> {
   return { ...text(row), type: 'secret', print: () => '' };
 }
@@ -215,8 +214,8 @@ export function addresses(row: Row<readonly Address[]>): Option<readonly Address
 }
 
 /**
- * For a key that an earlier version accepted with any value: an invalid value is ignored with a
- * warning, so that the files of that version still start.
+ * Makes an option ignore invalid values with a warning. Use it for a key that an earlier version
+ * accepted with any value, so that files written for that version still work.
  */
 export function lenient<T>(option: Option<T>): Option<T> {
   return {

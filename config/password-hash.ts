@@ -1,6 +1,6 @@
 /**
- * Hashes of the passwords of people: `scrypt:N:r:p:SALT:KEY`, with the last two in base64url. The text
- * needs no quotes in YAML or in a shell.
+ * Password hashes in the form `scrypt:N:r:p:SALT:KEY`, with salt and key in base64url. A hash needs no
+ * quotes in YAML or in a shell.
  */
 import { scrypt, scryptSync, timingSafeEqual } from 'node:crypto';
 
@@ -16,19 +16,19 @@ const KEY_BYTES = 32;
 const MEMORY_BYTES_MAX = 64 * 1024 * 1024;
 const FORMAT = /^scrypt:([1-9]\d{1,5}):8:([1-9]|10):([\w-]{22,86}):([\w-]{43})$/;
 
-/** It blocks, so a server must not call it with the usual cost. `salt` has 16 to 64 bytes. */
+/** This blocks, so a server must not call it with the usual cost. `salt` has 16 to 64 bytes. */
 export function hashPassword(password: string, salt: Buffer, cost = USUAL_COST): string {
   const key = scryptSync(password, salt, KEY_BYTES, cost);
   const texts = [salt, key].map((bytes) => bytes.toString('base64url'));
   return ['scrypt', cost.N, cost.r, cost.p, ...texts].join(':');
 }
 
-/** Also returns false if a check would need too much time or memory. */
+/** Whether `text` is a valid hash. False also if checking it would take too much time or memory. */
 export function isPasswordHash(text: string): boolean {
   return findParts(text) !== undefined;
 }
 
-/** Runs on another thread. */
+/** Whether the password matches the hash. The check runs on another thread. */
 export async function fitsHash(password: string, hash: string): Promise<boolean> {
   const parts = findParts(hash);
   if (parts === undefined) return false;

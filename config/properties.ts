@@ -20,7 +20,7 @@ export interface Parsed {
 interface LogicalLine {
   readonly text: string;
   readonly line: number;
-  /** The first physical line after this one, counted from 1. */
+  /** The number of the first physical line after this logical line, counted from 1. */
   readonly next: number;
 }
 
@@ -104,7 +104,7 @@ function* logicalLines(text: string): Generator<LogicalLine> {
   }
 }
 
-/** The key ends at the first separator without an escape. Key and value keep their escapes. */
+/** Splits at the first unescaped separator. Key and value keep their escapes. */
 function splitEntry(joined: string): { key: string; value: string } {
   let end = 0;
   while (end < joined.length && !/[=: \t\f]/.test(joined.charAt(end))) {

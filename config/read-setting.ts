@@ -11,9 +11,9 @@ import { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
 export type SettingReading =
   /** `remark` says why the value differs from the written one. */
   | { readonly kind: 'value'; readonly value: unknown; readonly remark?: string | undefined }
-  /** RocketMQ's key, without effect here; `remark` says why, unless the feature is absent here. */
+  /** A RocketMQ key without effect in Gantry. `remark` says why, unless Gantry lacks the feature. */
   | { readonly kind: 'no effect'; readonly remark?: string }
-  /** RocketMQ's default, which matches our behaviour. */
+  /** The key is set to RocketMQ's default, which is how Gantry behaves anyway. */
   | { readonly kind: 'as it is' }
   | { readonly kind: 'wrong'; readonly message: string };
 
@@ -54,16 +54,16 @@ function describeUnknown(
   raw: string,
   mayBeNote: boolean,
 ): string {
-  // Suggest only options for a risky key: a key without effect would end the refusal, but not the risk.
+  // For a risky key, suggest only real options. A key without effect would be accepted, but not help.
   const nearest =
     riskOfWords(key, raw) === undefined
       ? findMeantKey(schema, key)
       : findNearest(key, Object.keys(schema.options));
   const hint = nearest === undefined ? '' : `: did you mean "${nearest}"?`;
-  // A password at the start of a line is read as a key. Its padding, a comment or prose may follow.
+  // Do not show the key if it may be a password: one followed by `=` padding, a comment or prose.
   const isSetting =
     nearest !== undefined || !(mayBeNote || /^=*$|^[;(]|^[^{[]\S*\s/.test(bareValue(raw)));
-  // After a wrong separator, the value is a part of the key.
+  // Also hide a key with odd characters: after a wrong separator, the value is a part of the key.
   const name = isSetting && /^[\w.-]+$/.test(key) ? key : HIDDEN;
   return `"${name}" is no option of the ${schema.role}${hint}`;
 }
@@ -117,7 +117,7 @@ function isDefault({ fallback = '' }: Missing, raw: string): boolean {
   return raw.toLowerCase() === fallback.toLowerCase();
 }
 
-/** Options come first: if two names are equally similar, an option is more likely meant. */
+/** All known keys. Options come first, so that they win if two names are equally similar. */
 function namesOf(
   options: Options,
   { refused, unsupported, ignored }: Schema<Options>['elsewhere'],

@@ -1,6 +1,6 @@
 /**
- * Log entries for settings that were accepted but do not take effect as written. A file made for
- * RocketMQ starts a server, and the log explains why a key changes nothing.
+ * Log entries for settings that were accepted but do not take effect as written. A server starts with a
+ * file made for RocketMQ, and its log explains why a key has no effect.
  */
 import type { Log } from '../runtime/mod.ts';
 import type { SettingReading } from './read-setting.ts';

@@ -9,11 +9,11 @@ const UP_TO_72 = /^(?:[1-6]?\d|7[0-2])$/;
 const EMPTY = /^$/;
 const KEEPING_VALUE = /^(?:sync(?:[_-]?(?:flush|master))?|slave)$/i;
 
-/** Words of a key, the values with which they are harmless, and the risk of any other value. */
+/** Each rule has: words in a key, the values that are harmless, and the risk of any other value. */
 const RULES: readonly (readonly [RegExp, RegExp, string])[] = [
   [/\b(?:acl|auth(?:[nz]|enti\w*|ori\w*)?|m?tls|tsl|ssl|secur\w+|encrypt\w*)\b/, OFF, OPEN],
   [/\b(?:bind|listen)(?:$| ?(?:addr|host|ip|interface))/, EVERYWHERE, OPEN],
-  // A checkpoint, an index and the mark of a crash hold no data of their own.
+  // The paths of checkpoint, index and abort file are harmless: they hold no data of their own.
   [
     /^(?!.*(?:check ?point|index|abort)).*\b(?:stor(?:e|age)|commit ?log|data).*(?:path|dir(?:ectory)?|folder|root)s?\b/,
     EMPTY,
@@ -34,7 +34,7 @@ export function riskOfWords(key: string, raw: string): string | undefined {
   return rule?.[2] ?? (KEEPING_VALUE.test(value) ? LOSS : undefined);
 }
 
-/** The value without a comment, quotes, or a final `;` or `,`, as other languages have them. */
+/** The value without the syntax of other languages: a comment, quotes, or a final `;` or `,`. */
 export function bareValue(raw: string): string {
   return raw
     .replace(/(?:#|(?:^|\s)\/\/)[^]*/, '')

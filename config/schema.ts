@@ -6,7 +6,7 @@ import type { ConfigOf, Options } from './options.ts';
 
 /** A key whose behaviour is not implemented here. */
 export interface Missing {
-  /** RocketMQ's default, which matches our behaviour; undefined if the default is unset. */
+  /** RocketMQ's default, which matches our behaviour; undefined if RocketMQ has no default. */
   readonly fallback?: string;
   readonly reason: string;
 }
@@ -15,9 +15,9 @@ export interface Missing {
 export interface Elsewhere {
   /** Keys without meaning here: thread pools, JVM and Netty settings, other stores. */
   readonly ignored: readonly string[];
-  /** Keys that prevent the start if they are not set to their default. */
+  /** Keys that prevent startup unless they have their default value. */
   readonly refused: Readonly<Record<string, Missing>>;
-  /** Keys that the log names with the reason if they are not set to their default. */
+  /** Keys that are logged, with the reason, unless they have their default value. */
   readonly unsupported?: Readonly<Record<string, Missing>>;
 }
 
@@ -26,16 +26,16 @@ export interface Schema<T extends Options> {
   readonly role: string;
   /** The format of the role's file, if it is not Java properties. */
   readonly fileFormat?: 'json';
-  /** Its files may be written for RocketMQ, so most mistakes in them are warnings (`mistakes.ts`). */
+  /** Whether RocketMQ has this role too. If so, most mistakes in files are warnings (`mistakes.ts`). */
   readonly isRoleOfRocketmq?: true;
   readonly options: T;
   /** If a key is also in `options`, the option applies. `ignored` is checked last. */
   readonly elsewhere: Elsewhere;
-  /** RocketMQ's own variables and their options. They apply if nothing else sets the option. */
+  /** RocketMQ's environment variables and their options. They apply if nothing else sets the option. */
   readonly variables?: Readonly<Record<string, string>>;
   /** Checks that involve several options; returns one sentence for each problem. */
   readonly check?: (config: ConfigOf<T>) => readonly string[];
-  /** Further checks that only hold when a process starts. */
+  /** Further checks that apply only when a process starts. */
   readonly checkAtStart?: (config: ConfigOf<T>) => readonly string[];
 }
 

@@ -18,7 +18,7 @@ export interface Setting {
   readonly key: string;
   readonly raw: string;
   readonly place: string;
-  /** No `=` follows the key, so the line may be a note that begins with a password. */
+  /** Whether no `=` follows the key. The line may then be a note that begins with a password. */
   readonly mayBeNote?: boolean;
 }
 
@@ -33,7 +33,7 @@ const ASSIGNMENT = /^\s*[^\s:=]+\s*=/;
 const UNCERTAIN =
   'a letter that is no UTF-8 could be several: save the file as UTF-8, or write the letter as \\uXXXX';
 
-/** Settings between `<!--` and `-->` apply; `isKey` distinguishes them from other words there. */
+/** Settings between `<!--` and `-->` still apply. `isKey` tells them from other words in a comment. */
 export function readSettingsFile(
   { name, text }: SettingsFile,
   isKey: (name: string) => boolean,

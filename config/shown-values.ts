@@ -48,9 +48,9 @@ const HARMLESS: ReadonlySet<string> = new Set(
 
 const FLAG = /^(?:true|false|)$/i;
 const NUMBER = /^[+-]?\d{1,19}(?:\.\d+)?$/;
-/** A password may consist of digits. */
+/** Keys whose values are hidden even if they are numbers, because a password may be all digits. */
 const SECRET_KEY = /passw|passphrase|pwd|secret|token|credential|(?:key|user|header|config)$/i;
-/** Another setting inside a value, after a lost line end; or the query of a URL. */
+/** Finds a secret inside a value: another setting after a lost line end, or the query of a URL. */
 const INNER_SECRET =
   /(?:password|secret(?:Key)?|token|credentials|AuthenticationUser|ProxyConfig|ExporterHeader)[\\"'\s]{0,8}(?:=|:(?!\d{1,5}\b))/i;
 
@@ -58,12 +58,12 @@ const INNER_SECRET =
 export function shownValue(key: string, value: string, option?: Option<unknown>): string {
   const isPlain = FLAG.test(value) || (NUMBER.test(value) && !SECRET_KEY.test(key));
   const isHarmless = option === undefined ? HARMLESS.has(key) : option.type !== 'secret';
-  // People paste the secret itself where the path of its file belongs.
+  // Hide a relative path, because people paste the secret itself where its file's path belongs.
   const mayBeSecret = key.endsWith('SecretPath') && !value.startsWith('/');
   return isPlain || (isHarmless && !mayBeSecret) ? withoutPasswords(value) : HIDDEN;
 }
 
-/** For the message of a check, which may quote any values of the configuration. */
+/** Hides secrets in the message of a check, which may quote any value of the configuration. */
 export function shownProblem(message: string, options: Options, config: object): string {
   return Object.entries(config).reduce((text, [key, value]: [string, unknown]) => {
     if (typeof value !== 'string') return text;
@@ -71,11 +71,11 @@ export function shownProblem(message: string, options: Options, config: object):
   }, message);
 }
 
-/** For a text that is harmless unless somebody has put a password into it. */
+/** Hides any password that somebody has put into an otherwise harmless text. */
 export function withoutPasswords(text: string): string {
   const inner = INNER_SECRET.exec(text);
   const start = inner === null ? text : text.slice(0, inner.index + inner[0].length) + HIDDEN;
-  // As in `https://name:password@host`, also without `https://`.
+  // Hide the password in `https://name:password@host`, with or without `https://`.
   const [colon, at] = [start.indexOf(':'), start.lastIndexOf('@')];
   if (colon < 0 || at < colon) return start;
   return (

@@ -6,8 +6,9 @@ const FILE = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path
 const URL_FORM = /^(?:(?:(https?):\/\/)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?\/?)?$/;
 
 /**
- * Undefined if `url` is empty or invalid. The default scheme is `https`, as in RocketMQ. Only the
- * lookup checks the host, so a server starts with every endpoint that a manifest allows.
+ * Parses a collector's URL; undefined if it is empty or invalid. The default scheme is `https`, as in
+ * RocketMQ. The host is checked only at the lookup, so that a server starts with any endpoint that a
+ * manifest allows.
  */
 export function parseTarget(url: string): { isSecure: boolean; address: Address } | undefined {
   const [, scheme, name, ip, digits] = URL_FORM.exec(url) ?? [];
@@ -23,7 +24,7 @@ function target(doc: string): Option<string> {
   return { ...option, read: (raw) => (isUrl(raw) ? option.read(raw) : { expected }) };
 }
 
-/** For brokers, proxies and controllers. In a table, they follow `everyRole`. */
+/** Options of brokers, proxies and controllers. In a role's table they must follow `everyRole`. */
 export const metricExportOptions = {
   metricsExporterType: oneOf(['DISABLE', 'PROM', 'OTLP_GRPC'], {
     fallback: 'DISABLE',

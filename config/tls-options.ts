@@ -119,7 +119,7 @@ function pemFile({ doc }: { readonly doc: string }): Option<string> {
   };
 }
 
-/** Unknown names are left out, which allows less. But an empty list would allow everything. */
+/** A list of names. Unknown names are dropped, but one must remain: an empty list allows everything. */
 function namesFrom(
   known: readonly string[],
   row: { readonly expected: string; readonly doc: string },

@@ -69,7 +69,7 @@ function whyFixed<T extends Options>(
   return `${key} is read at start only: it stays "${shown}" until a restart`;
 }
 
-/** A value that comes back as it was shown is not a change. */
+/** Whether the value equals the current value as it is shown. That does not count as a change. */
 function isCurrent(
   key: string,
   option: Option<unknown>,

@@ -1,9 +1,10 @@
 /**
- * Keys of RocketMQ's `broker.conf` that are not options here but change what a client or an
- * operator sees. When a key becomes an option, remove it from these lists.
+ * Keys of RocketMQ's `broker.conf` that are not options here but change what a client or an operator
+ * sees. When a key becomes an option, remove it from these lists.
  *
- * Refused: a start would break what the file promises, such as who may connect, how many copies
- * exist, or which messages can be read. Unsupported: the log names the key, and the broker starts.
+ * Refused: the broker does not start, because it would break what the file promises, such as who may
+ * connect, how many copies exist, or which messages can be read. Unsupported: the log names the key,
+ * and the broker starts.
  */
 import type { Elsewhere } from '../schema.ts';
 import { everyKey, guideKeys } from './every-key.ts';

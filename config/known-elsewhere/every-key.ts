@@ -1,7 +1,7 @@
 /**
- * Every key that the servers of RocketMQ have taken in a release, from 3 to 5.5.1: of the broker, its
- * store, the name server, the controller, Netty, access control and tiered storage. RocketMQ
- * ignores keys that its version no longer has, and so do we.
+ * Every key that the servers of RocketMQ have accepted in any release from 3 to 5.5.1: the keys of the
+ * broker, its store, the name server, the controller, Netty, access control and tiered storage.
+ * RocketMQ ignores keys that its version no longer has, and so do we.
  */
 import { keyList } from './lists.ts';
 

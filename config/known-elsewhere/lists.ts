@@ -1,12 +1,12 @@
 /** Helpers that keep the tables of this folder short. */
 import type { Missing } from '../schema.ts';
 
-/** Keys separated by blanks and line ends. */
+/** Splits a list of keys at blanks and line ends. */
 export function keyList(keys: string): readonly string[] {
   return keys.trim().split(/\s+/);
 }
 
-/** Rows that share a reason. Each has RocketMQ's default, which matches our behaviour. */
+/** Makes rows that share a reason. `fallbacks` has RocketMQ's defaults, which match our behaviour. */
 export function atDefault(
   reason: string,
   fallbacks: Readonly<Record<string, string | undefined>>,

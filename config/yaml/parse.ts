@@ -21,9 +21,9 @@ import {
 
 /** A pod template, the deepest usual value, has about fifteen levels. */
 const LEVELS_MAX = 64;
-/** The most values that a document may have for each character of its text, with aliases expanded. */
+/** Maximum number of values per character of the document's text, after aliases are expanded. */
 const GROWTH_MAX = 100;
-/** A long text counts as several values. */
+/** In a long string, this many characters count as one value. */
 const CHARACTERS_PER_VALUE = 64;
 const TOO_DEEP = `this is nested deeper than the ${LEVELS_MAX} levels that it may have`;
 const TOO_LARGE = `its aliases make the document more than ${GROWTH_MAX} times as large`;
@@ -33,7 +33,7 @@ const KINDS: Partial<Record<ErrorCode, string>> = {
 };
 
 interface ParsedYaml {
-  /** Use only documents without `errors`. An error's message may quote a password; its code does not. */
+  /** Use only documents without `errors`. Show an error's code: its message may quote a password. */
   readonly documents: readonly Document.Parsed[];
   readonly lines: LineCounter;
 }
@@ -51,7 +51,7 @@ export function parseYaml(
   } as const;
   let documents: Document.Parsed[];
   try {
-    // YAML takes a single CR for a line end, but the library does not.
+    // YAML treats a single CR as a line end, but the library does not.
     documents = [...parseAllDocuments(text.replaceAll(/\r(?!\n)/g, '\n'), { ...options, ...own })];
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -62,7 +62,7 @@ export function parseYaml(
   return { documents, lines };
 }
 
-/** For a file with passwords: the line and the kind of an error, without its text. */
+/** Describes an error by line and kind only, because the file may contain passwords. */
 export function describeYamlError({ code, pos }: YAMLError, lines: LineCounter): string {
   const kind = KINDS[code] ?? code.toLowerCase().replaceAll('_', ' ');
   return `line ${lines.linePos(pos[0]).line} (${kind})`;
@@ -77,7 +77,7 @@ function check(document: Document.Parsed): void {
     if (size > GROWTH_MAX * (range[2] - range[0] + 1)) {
       throw errorAt(contents, 'RESOURCE_EXHAUSTION', TOO_LARGE);
     }
-    // The library finds a wrong merge only here.
+    // The library detects an invalid merge key only in `toJS`.
     document.toJS();
   } catch (error) {
     const isOurs = error instanceof YAMLParseError;
@@ -87,7 +87,7 @@ function check(document: Document.Parsed): void {
   }
 }
 
-/** A node that is no alias, with its number of values and of levels. */
+/** A node that is not an alias, with its number of values and its depth. */
 interface Measured {
   readonly node: unknown;
   size: number;
@@ -138,7 +138,7 @@ class Walk {
   }
 }
 
-/** The library would turn a block into a text, whose length doubles with each key inside a key. */
+/** Refuses a list or block as a key. The library's text for it doubles with each nested key. */
 function requirePlainKey(key: unknown): unknown {
   if (!isCollection(key)) return key;
   throw errorAt(key, 'NON_STRING_KEY', 'a key is a list or a block: put a text with { in quotes');

@@ -12,15 +12,15 @@ export const DEFAULT_STATE = '.gantry';
 export const PLUGIN = 'kubectl gantry';
 
 /**
- * The options that a hint needs to select a local cluster. Options that the command finds by itself are
- * left out.
+ * The options that a suggested command needs to select a local cluster. Options that the command can
+ * find by itself are left out.
  */
 export interface HintCluster {
   readonly name?: string | undefined;
   readonly state?: string | undefined;
 }
 
-/** The command name that started `gantry`. */
+/** The command name by which the user has started the program. */
 export function calledAs(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): string {

@@ -6,9 +6,7 @@ import { join } from 'node:path';
 export const QUICKSTART = 'examples/quickstart.yaml';
 export const PAGE_FOLDER = 'dist/dashboard';
 
-/**
- * Path of `file` in this package, whose root is one folder above the sources, two above the build.
- */
+/** Path of `file` in this package. The root is one folder above the sources, or two above the build. */
 export function ownFile(file: string): string {
   const places = ['..', '../..'].map((above) => join(import.meta.dirname, above));
   const folder = places.find((place) => existsSync(join(place, 'package.json')));
@@ -16,7 +14,7 @@ export function ownFile(file: string): string {
   throw new Error(`Cannot find package.json above ${import.meta.dirname}`);
 }
 
-/** Released versions, newest first, whose manifests and stores this version takes unchanged. */
+/** Earlier releases, newest first, whose manifests and stores this version accepts unchanged. */
 export const EARLIER_VERSIONS: readonly [string, ...string[]] = ['0.2.0', '0.1.0'];
 
 export function ownVersion(): string {

@@ -80,8 +80,9 @@ export function brokerFilesOf({ brokerConfigPaths }: ContainerConfig): string[] 
 }
 
 /**
- * The `given` keys of a broker that have no effect, because the container serves health and
- * `/metrics` for all its brokers. Each broker sends to a collector by itself.
+ * The keys among `given` that have no effect in a broker, because the container serves health checks
+ * and `/metrics` for all its brokers. Each broker still exports to an OpenTelemetry collector by
+ * itself.
  */
 export function keysWithoutEffect(
   { metricsExporterType }: { readonly metricsExporterType: string },

@@ -1,4 +1,6 @@
-/** Handles the requests to a container: those that add and remove brokers, and its own settings. */
+/**
+ * Handles the requests to a container: adding and removing brokers, and reading or changing settings.
+ */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import { type containerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
@@ -16,7 +18,7 @@ export interface HandlerParts {
   readonly config: ContainerConfig;
   readonly configFile: string | undefined;
   readonly members: Members;
-  /** Gets the names of the options that a request has changed. */
+  /** Called with the names of the options that a request has changed. */
   readonly onConfigChanged: (names: readonly string[]) => void;
 }
 
@@ -58,7 +60,10 @@ export function containerHandlers(parts: HandlerParts): Handlers<typeof containe
   };
 }
 
-/** Otherwise anybody could stop a broker that requires signatures, or change settings that it inherits. */
+/**
+ * Refuses the request if a broker requires authentication but the container does not. Otherwise anybody
+ * could stop that broker, or change the settings that it inherits.
+ */
 function requireNoWayAround({ config, members }: HandlerParts): void {
   const closed = members.all.find(({ facts }) => facts.needsSignatures);
   if (config.authenticationEnabled || closed === undefined) return;
@@ -68,7 +73,7 @@ function requireNoWayAround({ config, members }: HandlerParts): void {
   );
 }
 
-/** The sender can name any file of the machine, so the answer never quotes what is in it. */
+/** The answer for an error. It never quotes the file, as the sender can name any file on the machine. */
 function refusalOf(path: string, error: unknown): Failure {
   if (error instanceof Failure) return error;
   const { name, message } = error instanceof Error ? error : new Error(String(error));

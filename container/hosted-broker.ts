@@ -10,16 +10,16 @@ export interface BrokerIdentity {
   readonly brokerId: number;
 }
 
-/** Values of options, by key. They apply where the file of a broker does not have the key. */
+/** Option values by key. Each applies unless the broker's own file sets the key. */
 export type Inherited = Readonly<Record<string, unknown>>;
 
 /** Reads the file of a broker, and starts nothing yet. Rejects if the file is missing or wrong. */
 export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedBroker>;
 
-/** What the file of a broker says. */
+/** The facts from a broker's configuration file. */
 export interface BrokerFacts {
   readonly identity: BrokerIdentity;
-  /** A store cannot lock these folders on a full disk. */
+  /** The container checks that no two brokers share these, as a full disk can prevent their locks. */
   readonly logFolders: readonly string[];
   readonly needsSignatures: boolean;
 }
@@ -27,14 +27,14 @@ export interface BrokerFacts {
 export interface HostedBroker {
   readonly facts: BrokerFacts;
   /**
-   * Resolves when the broker's ports and store are free again: with the error if the broker has failed,
-   * and with undefined after `close`.
+   * Resolves when the broker's ports and store are free again. The result is the error if the broker
+   * has failed, and undefined after `close`.
    */
   readonly ended: Promise<Error | undefined>;
   /** Resolves when the broker listens. It may use 1/`parts` of the memory and of the open files. */
   start(parts: number): Promise<void>;
   ready(): boolean;
-  /** A number that grows several times a second after the start, unless the broker is blocked. */
+  /** A heartbeat counter. Once started, it grows several times a second unless the broker is blocked. */
   beats(): number;
   /** Applies settings of the container that have changed. */
   inherit(changes: Inherited): void;
@@ -42,7 +42,7 @@ export interface HostedBroker {
   printMetrics(): Promise<string>;
   /** Stops the broker cleanly, and resolves like `ended`. */
   close(): Promise<Error | undefined>;
-  /** Ends the broker as a failure would. A system call that is under way must return first. */
+  /** Ends the broker as if it had failed. A running system call must return first. */
   abort(reason: Error): void;
 }
 

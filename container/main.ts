@@ -34,9 +34,9 @@ export interface Container extends AsyncDisposable {
   /** The address that the container listens on, with the actual port. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** Whether all its brokers serve. */
+  /** Whether all brokers of the container are serving. */
   ready(): boolean;
-  /** One sentence for each broker that does not serve. */
+  /** One sentence for each broker that is not serving. */
   whyNotReady(): string[];
   close(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
- * One broker of a container, over all its starts. A broker that fails is started again from its
- * file, as a supervisor would start a process of its own. The pause before that doubles with each
- * failure in a row. A broker that is blocked, or that does not stop, is ended by force.
+ * One broker of a container, across all its restarts. If the broker fails, it is started again from its
+ * file, as a supervisor would restart a process. The pause before a restart doubles with each
+ * consecutive failure. A broker that is blocked, or that does not stop, is ended by force.
  */
 import type { Clock, Log, Timer } from '../runtime/mod.ts';
 import {
@@ -14,7 +14,7 @@ import {
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
 const CHECK_MS = 1000;
-/** Checks are counted instead of time, so that a pause of the whole process ends no broker. */
+/** A broker is blocked after this many checks. A time limit would misjudge a paused process. */
 const BLOCKED_CHECKS = 30;
 const STOP_MS = 60_000;
 
@@ -76,7 +76,7 @@ export class Member {
 
   /**
    * Resolves when the broker's ports and store are free, or after `STOP_MS`. The result is the error if
-   * the stop was not clean.
+   * the broker did not stop cleanly.
    */
   async close(): Promise<Error | undefined> {
     this.#isClosed = true;

@@ -1,7 +1,7 @@
 /**
- * The brokers of a container, by identity. Brokers are added and removed one change after the other,
- * so a broker that is added again finds its ports and its store free. A start has no time limit,
- * because a recovery may be long. So the next change waits only for `CHANGE_MS_MAX`.
+ * The brokers of a container, by identity. Brokers are added and removed one at a time, so a broker
+ * that is added again finds its ports and its store free. A broker may take any time to start, because
+ * recovery may be long. So the next change waits at most `CHANGE_MS_MAX`.
  */
 import { Failure } from '../protocol/mod.ts';
 import type { Clock, Log } from '../runtime/mod.ts';
@@ -14,10 +14,10 @@ import {
 } from './hosted-broker.ts';
 import { Member } from './member.ts';
 
-/** Each broker has a thread and a heap. */
+/** The number is limited because each broker has its own thread and heap. */
 const BROKERS_MAX = 64;
 const WAITING_CHANGES_MAX = 16;
-/** Longer than a stop may take. */
+/** Maximum wait for the previous change. It is longer than a broker may take to stop. */
 const CHANGE_MS_MAX = 70_000;
 
 export interface MembersParts {
@@ -43,7 +43,7 @@ export class Members {
     return [...this.#members.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
   }
 
-  /** Starts the brokers of `files` side by side. If one cannot start, none of them stays. */
+  /** Starts the brokers of `files` in parallel. If one cannot start, all of them are removed. */
   add(files: readonly string[]): Promise<void> {
     return this.#change(async () => {
       const added: Member[] = [];
@@ -58,7 +58,7 @@ export class Members {
     });
   }
 
-  /** Stops a broker cleanly. Its store stays. */
+  /** Stops a broker cleanly. Its store stays on disk. */
   remove(name: string): Promise<void> {
     return this.#change(async () => {
       const member = this.#members.get(name);
@@ -134,7 +134,7 @@ export class Members {
 
   async #drop(member: Member): Promise<void> {
     const error = await member.close();
-    // A broker that is removed during its start is dropped by both changes.
+    // If a broker is removed while it starts, both the add and the remove get here.
     if (this.#members.get(member.name) !== member) return;
     this.#members.delete(member.name);
     if (error === undefined) return;
@@ -142,7 +142,7 @@ export class Members {
   }
 }
 
-/** Waits for all steps, so that nothing is still under way when the first error is thrown. */
+/** Waits for all steps before it throws the first error, so that no step is still running. */
 async function requireAll(steps: readonly Promise<void>[]): Promise<void> {
   for (const step of await Promise.allSettled(steps)) {
     if (step.status === 'rejected') throw step.reason;

@@ -1,4 +1,4 @@
-/** The metrics of a broker container. Those of its brokers are on the same page. */
+/** The metrics of a broker container. The metrics of its brokers are on the same page. */
 import { accessMetrics } from '../access/mod.ts';
 import {
   counter,

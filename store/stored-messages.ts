@@ -211,9 +211,7 @@ export class StoredMessages {
     return decodeRecord(record).queueOffset <= offset ? Buffer.from(record) : undefined;
   }
 
-  /**
-   * Finds a compacted message that has left the log, by the artificial log offset that a read gave it.
-   */
+  /** Finds a compacted message that has left the log, by its artificial log offset. */
   findKept(topic: string, logOffset: number): Buffer | 'replaced' | undefined {
     const place = this.compaction.has(topic) ? placeOf(logOffset) : undefined;
     if (place === undefined) return undefined;

@@ -21,9 +21,7 @@ import type { IndexMark } from '../index/message-index.ts';
 
 const FILE_BYTES = 4096;
 const JAVA_BYTES = 40;
-/**
- * Position of RocketMQ 5.5's sixth field. Our CRC omits it, to stay compatible with earlier versions.
- */
+/** Position of RocketMQ 5.5's sixth field. Our CRC omits it, as the CRC of earlier versions does. */
 const JAVA_OFFSET_AT = 40;
 const OURS = 64;
 const MAGIC = 0x474e_5452;

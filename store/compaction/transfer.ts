@@ -86,10 +86,7 @@ export class CompactedTransfer {
     return isCertain ? { logOffset, queues: offered } : undefined;
   }
 
-  /**
-   * Serves `OfferSource.fetch`. Undefined if the topic is not compacted, or the queue is being
-   * repaired.
-   */
+  /** Implements `OfferSource.fetch`. Undefined if the topic is not compacted, or during a repair. */
   async read(topic: string, queueId: number, offset: number): Promise<Buffer | undefined> {
     const { cold, compaction, queues } = this.#parts;
     const read = (): Buffer[] | undefined => {

@@ -66,7 +66,7 @@ export class PendingRing {
     return this.room - 2 * this.#reserve;
   }
 
-  /** Whether the ring is so full that its oldest message must be confirmed. Only recovery gets here. */
+  /** Whether the ring is so full that its oldest message was surely confirmed. Only in recovery. */
   get hasConfirmed(): boolean {
     return this.room <= this.#reserve;
   }

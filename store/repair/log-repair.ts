@@ -178,9 +178,7 @@ export class LogRepair {
     }
   }
 
-  /**
-   * A record's store time. A record under repair counts as the newest, so that nothing expires by it.
-   */
+  /** A record's store time. A record under repair counts as the newest, so it causes no expiry. */
   readonly storeTimeOf = (offset: number): number | undefined => {
     const timeMs = this.#reader.storeTimeOf(offset);
     const isSuspect =
@@ -368,9 +366,7 @@ export class LogRepair {
     return [...after, ...witness(before)];
   }
 
-  /**
-   * Compares the two things that identify a record: its seal, and its first fields (checksum, times).
-   */
+  /** Compares what identifies a record: its seal, and its first fields (checksum and times). */
   #resembles(copy: Buffer, offset: number): boolean {
     const own = this.#parts.log.segments.salvage(offset, copy.length);
     const view = viewOf(copy);

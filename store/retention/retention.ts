@@ -127,9 +127,7 @@ export class Retention {
     return this.#failures;
   }
 
-  /**
-   * While `isShared` returns true, no unexpired message is removed, nor may compaction fill the disk.
-   */
+  /** While `isShared` is true, no unexpired message is removed, and no compaction fills the disk. */
   shareDisk(isShared: () => boolean): void {
     this.#parts.guard.isShared = isShared;
   }

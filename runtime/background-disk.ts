@@ -47,9 +47,7 @@ export interface BackgroundDisk {
    * write may be partly done; repeat it with a blocking call to get the error.
    */
   write(writes: readonly FileWrite[], done: (count: number) => void): RunningWrites;
-  /**
-   * Reads the ranges into the system's cache, so that later blocking reads are quick. Ignores errors.
-   */
+  /** Reads the ranges into the system's cache, so that later reads are quick. Ignores errors. */
   load(ranges: readonly FileRange[], done: () => void): void;
   /** Makes durable what was written before the call. Skips paths that no longer exist. */
   sync(unsynced: Unsynced, done: SyncDone): void;

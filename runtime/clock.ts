@@ -17,9 +17,7 @@ export interface Clock {
   wallMs(): number;
   /** Runs once, `delayMs` from now. */
   after(delayMs: number, run: () => void): Timer;
-  /**
-   * Runs every `periodMs`, starting after one period. A slow run delays the next; runs never pile up.
-   */
+  /** Runs every `periodMs`, first after one period. A slow run delays the next; runs never pile up. */
   every(periodMs: number, run: () => void): Timer;
   /**
    * Runs once when all input that is ready in this turn of the event loop has been handled: the

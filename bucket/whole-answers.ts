@@ -1,6 +1,4 @@
-/**
- * Checks that a successful answer is complete. A truncated answer must not be mistaken for a short one.
- */
+/** Checks that a successful answer is complete, so that a truncated answer is not taken as whole. */
 import type { HttpAnswer } from '../runtime/mod.ts';
 import { Refusal } from './refusals.ts';
 

@@ -185,9 +185,7 @@ export class MetricPoints {
   }
 }
 
-/**
- * The OTLP name and unit. RocketMQ's Prometheus names end in the unit; Gantry's are used as they are.
- */
+/** The OTLP name and unit. RocketMQ's Prometheus names end in the unit. Gantry's names are kept. */
 function nameOf(shown: string): readonly [name: string, unit: string] {
   const [, name = shown, unit = ''] = /^(rocketmq_.*)_(bytes|(?:milli)?seconds)$/.exec(shown) ?? [];
   return IRREGULAR[shown] ?? [name, unit];

@@ -1,6 +1,4 @@
-/**
- * Handles the requests to a container: adding and removing brokers, and reading or changing settings.
- */
+/** Handles a container's requests: adding and removing brokers, and reading or changing settings. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import { type containerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';

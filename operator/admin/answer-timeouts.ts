@@ -6,13 +6,13 @@
 
 const TIMEOUT_MS = 2_000;
 const SHORT_TIMEOUT_MS = 500;
-/** A silent process gets the full time-out once in so many calls. */
+/** A process that does not answer gets the full timeout on every n-th call. */
 const FULL_EVERY = 10;
-/** With more silent processes, the one that has been silent the longest gets the full timeout again. */
+/** Maximum number of unresponsive processes that are tracked. The oldest entry is dropped first. */
 const SILENT_MAX = 1_000;
 
 export class AnswerTimeouts {
-  /** Calls in a row that each process did not answer. */
+  /** For each address, the number of consecutive calls that got no answer. */
   readonly #silences = new Map<string, number>();
 
   timeoutMsFor(address: string): number {

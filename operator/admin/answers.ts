@@ -121,7 +121,6 @@ export function groupSettingsOf(config: GroupConfig): GroupSettings {
   };
 }
 
-/** Returns `config` with `settings` applied; the other fields keep their values. */
 export function withSettings(config: GroupConfig, settings: GroupSettings): GroupConfig {
   return {
     ...withAttributes(config, settings.attributes),
@@ -141,7 +140,7 @@ function policyOf(pauses: RetryPauses): GroupConfig['groupRetryPolicy'] {
     : { type: 'EXPONENTIAL', customizedRetryPolicy: undefined, exponentialRetryPolicy: pauses };
 }
 
-/** By topic, by queue, by group. */
+/** Consumer offsets, indexed by topic, then by queue, then by consumer group. */
 export type CommittedOffsets = ReadonlyMap<
   string,
   ReadonlyMap<number, ReadonlyMap<string, number>>

@@ -1,4 +1,4 @@
-/** What a broker says about the backups of its group. Pure. */
+/** Parses what a broker reports about the backups of its group. Pure. */
 
 export interface BackupFacts {
   /** Whether the broker has read the bucket since it started. */
@@ -6,20 +6,19 @@ export interface BackupFacts {
   readonly last: LastBackup | undefined;
   /** When the next backup is due, which may be in the past; undefined if none is planned. */
   readonly dueMs: number | undefined;
-  /** Why the last attempt at a backup failed. */
   readonly failure: string | undefined;
 }
 
 interface LastBackup {
   readonly timeMs: number;
   readonly bytes: number;
-  /** The group can be restored to any time from this one on. */
+  /** The earliest time from which the group can be restored without a gap. */
   readonly fromMs: number;
   /** The last time before `fromMs` that can be restored; undefined if there is no gap. */
   readonly gapMs: number | undefined;
 }
 
-/** Empty for a broker without backups. */
+/** Returns an empty object if the broker makes no backups. */
 export function backupFactsOf(state: ReadonlyMap<string, string>): { backup?: BackupFacts } {
   const timeOf = (key: string): number | undefined => {
     const timeMs = new Date(Number(state.get(key))).getTime();

@@ -7,13 +7,12 @@ import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 import type { AnswerTimeouts } from './answer-timeouts.ts';
 import type { ChangeAnswer, Refused } from './facts.ts';
 
-/** What one call works with. */
 export interface Clients {
   /** The requests of this client are cancelled by `signal`. */
   readonly admin: DirectAdmin;
   /** `signal` does not cancel this client, so that a switchover is not left half done. */
   readonly sites: DirectAdmin;
-  /** Not cancelled either, for the same reason. This client has its own connections. */
+  /** `signal` does not cancel this client either. This client has its own connections. */
   readonly users: DirectAdmin;
   /** Whether the clients have credentials. */
   readonly signs: boolean;
@@ -25,12 +24,12 @@ export interface Clients {
 type Work<A extends unknown[], T> = (clients: Clients, ...args: A) => Promise<T>;
 
 export interface Call<A extends unknown[], T> {
-  /** Only the leading operator may make a call that changes something. */
+  /** Whether the call changes something. Only the leading operator may make these calls. */
   readonly isChange: boolean;
   readonly run: Work<A, T | undefined>;
 }
 
-/** A refusal counts as no answer. Errors that are bugs are thrown. */
+/** Defines a query. A refusal counts as no answer. Errors that are bugs are thrown. */
 export function asks<A extends unknown[], T>(work: Work<A, T>): Call<A, T> {
   const run = async (clients: Clients, ...args: A) => {
     try {
@@ -43,7 +42,7 @@ export function asks<A extends unknown[], T>(work: Work<A, T>): Call<A, T> {
   return { isChange: false, run };
 }
 
-/** A query that every reconcile makes. It waits less for a process that did not answer before. */
+/** Defines a query that every reconcile makes. Unresponsive processes get a shorter timeout. */
 export function polls<T>(
   work: (admin: DirectAdmin, address: string) => Promise<T>,
 ): Call<[address: string], T> {
@@ -61,13 +60,13 @@ export function polls<T>(
   };
 }
 
-/** A refusal is returned with the server's own message. */
+/** Defines a call that changes something. A refusal is returned with the server's message. */
 export function changes<A extends unknown[]>(work: Work<A, unknown>): Call<A, ChangeAnswer> {
   const done = (clients: Clients, ...args: A) => work(clients, ...args).then(() => 'done' as const);
   return changesMany(done, (refusal) => refusal.remark || refusal.message);
 }
 
-/** For a change that takes several requests: a refusal says which request was refused. */
+/** Defines a change that takes several requests. A refusal says which request was refused. */
 export function changesMany<A extends unknown[], T>(
   work: Work<A, T>,
   reasonOf = (refusal: RemoteRefusal) => refusal.message,
@@ -81,7 +80,7 @@ export function changesMany<A extends unknown[], T>(
   return { isChange: true, run };
 }
 
-/** No connection, no answer in time, a refusal, or an unreadable answer. */
+/** Whether the error means no connection, a timeout, a refusal, or an unreadable answer. */
 function isUnknown(error: unknown): boolean {
   return (
     error instanceof NetworkError || error instanceof RemoteRefusal || error instanceof Failure

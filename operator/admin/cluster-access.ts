@@ -49,7 +49,7 @@ type Methods = {
 };
 
 export interface ClusterAccess extends Methods, AsyncDisposable {
-  /** Access to the servers of a closed cluster, as `caller`. Closing this access closes both. */
+  /** Returns an access that calls a secured cluster as `caller`. It closes with this access. */
   as(caller: Caller): ClusterAccess;
 }
 
@@ -58,7 +58,7 @@ export interface Caller {
   readonly credentials?: Credentials;
 }
 
-/** A master waits for its replicas before it hands over, for three seconds at most. */
+/** Includes up to three seconds in which the master waits for its replicas. */
 const HANDOVER_TIMEOUT_MS = 10_000;
 const NONE = 'none' as const;
 
@@ -68,11 +68,11 @@ export const CALLS = {
     brokerFactsOf(await admin.brokerConfig(address), await admin.runtimeInfo(address)),
   ),
   brokerConfig: polls((admin, address) => admin.brokerConfig(address).then(settingsOf)),
-  /** All of the changes are made, or none. */
+  /** Applies all of the settings, or none of them. */
   updateBrokerConfig: changes(({ admin }, address: string, settings: facts.Settings) =>
     admin.updateBrokerConfig(address, settings),
   ),
-  /** The master lets a replica that is in sync take its place; senders wait for a moment. */
+  /** Asks the master to hand over to an in-sync replica. Senders wait for a moment. */
   handOver: changes(({ admin }, address: string, to?: number) =>
     admin.handOver(address, { timeoutMs: HANDOVER_TIMEOUT_MS }, to),
   ),
@@ -83,15 +83,15 @@ export const CALLS = {
   updateControllerConfig: changes(({ admin }, address: string, settings: facts.Settings) =>
     admin.updateControllerConfig(address, settings),
   ),
-  /** Only the leading controller answers. Not `polls`: a refusal must not count as a timeout. */
+  /** Only the leading controller answers. `polls` would count a refusal as a timeout. */
   replicas: asks(({ admin }, controller: string, groups: readonly string[]) =>
     admin.replicas(controller, groups).then(replicaSetsOf),
   ),
-  /** Controllers forget replicas that are not alive, or a whole group if no ids are given. */
+  /** Makes the controllers forget dead replicas, or a whole group if no ids are given. */
   forgetReplicas: changes(({ admin }, controller: string, replicas: facts.ForgottenReplicas) =>
     admin.forgetReplicas(controller, replicas),
   ),
-  /** What a forced election would do now; undefined also if no broker of the group is alive. */
+  /** Previews a forced election. Also returns undefined if no broker of the group is alive. */
   previewElection: asks(
     async ({ admin }, controller: string, brokerName: string): Promise<facts.ElectionPreview> => {
       const election = await admin.forceElection(controller, { brokerName });
@@ -106,7 +106,7 @@ export const CALLS = {
     return admin.forceElection(controller, { brokerName, brokerId, masterEpoch });
   }),
 
-  /** `'none'`: the broker has no second site. Only an elected broker knows its site's role. */
+  /** Returns `'none'` if there is no second site. Only an elected broker knows its site's role. */
   siteOfBroker: polls<facts.Found<facts.BrokerSite>>(async (admin, address) => {
     const status = await admin.site.findStatus(address);
     return status === undefined ? NONE : { ...status, ...judgeSite(status) };
@@ -115,7 +115,7 @@ export const CALLS = {
     const answer = await readSiteGroups(siteOf(clients, brokers)).catch(refusalOf);
     return Array.isArray(answer) ? (answer as readonly SiteGroup[]) : undefined;
   }),
-  /** The site of these brokers takes over without loss. This and `promote` may take 30 seconds. */
+  /** Makes these brokers' site the primary, without loss. This and `promote` may take 30 s. */
   switchOver: changesMany((clients, brokers: facts.SiteBrokers) =>
     switchOver(siteOf(clients, brokers)).then(succeed, refusalOf),
   ),
@@ -159,7 +159,7 @@ export const CALLS = {
     return found ?? NONE;
   }),
 
-  /** The consumer groups of users on a broker. */
+  /** The consumer groups on a broker, without the system's own groups. */
   groups: asks(async ({ admin }, address: string) => {
     const groups = await admin.groupConfigs(address);
     return groups.filter(({ groupName }) => !isOwnGroup(groupName)).map(groupSettingsOf);
@@ -185,7 +185,7 @@ export const CALLS = {
 
   /** The users, without their passwords and rules. */
   users: asks(({ users }, address: string) => users.users(address)),
-  /** A user with its passwords, which a broker tells only to the servers' own user. */
+  /** Finds a user, including passwords. A broker shows passwords only to the servers' own user. */
   findUser: asks(
     async ({ users }, address: string, name: string) =>
       (await users.findUser(address, name)) ?? NONE,
@@ -199,13 +199,12 @@ export const CALLS = {
   removeUser: changes(({ users }, address: string, name: string) =>
     users.deleteUser(address, name),
   ),
-  /** Changes of users no longer wait for that group. */
+  /** Makes changes of users stop waiting for the broker group `group`. */
   forgetBrokerGroup: changes(async ({ users }, address: string, group: string) => {
     const known = await users.brokerGroups(address);
     if (known.includes(group)) await users.forgetBrokerGroup(address, group);
   }),
 
-  /** Older brokers have no tenants. */
   tenants: asks(({ users }, address: string) => users.tenants(address)),
   tenantUse: asks(({ users }, address: string) => users.tenantUse(address)),
   putTenant: changes(({ users }, address: string, tenant: TenantChange & { name: string }) =>
@@ -214,7 +213,7 @@ export const CALLS = {
   removeTenant: changes(({ users }, address: string, name: string) =>
     users.deleteTenant(address, name),
   ),
-  /** Without actions, removes the grant. */
+  /** Stores a grant. A grant that lists no actions is removed. */
   putGrant: changes(({ users }, address: string, grant: Grant) => users.putGrant(address, grant)),
 
   /** Everything that a broker stores; an empty result proves that the broker is empty. */
@@ -223,9 +222,9 @@ export const CALLS = {
     return withUnpulled(admin, address, await withDeletedGroups(admin, address, stored));
   }),
   inventory: asks(({ admin }, address: string) => readInventory(admin, address)),
-  /** The groups that read a topic at `from` get an offset in each of its queues at `to`. */
+  /** Gives each group that reads a topic on `from` an offset in all of the topic's queues on `to`. */
   copyReaders: changes(({ admin }, route: facts.ReadersRoute) => copyReaders(admin, route)),
-  /** The users that no witness has, or that have another password or other rules there. */
+  /** The users that no witness (other broker group) has, or whose password or rules differ there. */
   leftoverUsers: asks(({ signal, users }, groups: facts.Compared) =>
     leftoverUsers(users, groups, signal),
   ),
@@ -234,15 +233,15 @@ export const CALLS = {
     await alignUsers(users, leftovers, signal);
   }),
   /**
-   * Copies users, consumer groups and then topics from `from` to `to`, and reads them
-   * back. Ordered topics (FIFO, `order`) and compacted ones stay where they are. May be repeated.
+   * Copies users, consumer groups and then topics from `from` to `to`, and reads them back. Ordered
+   * topics (FIFO, `order`) and compacted topics are not copied. Idempotent.
    */
   copyMetadata: changesMany(async ({ admin, signal, signs, users }, route: facts.CopyRoute) => {
     const { from, to, exceptTopics = [], onlyAdds = false, isReturning = false } = route;
-    // If the groups share users, a copy would count as a change and reach all groups.
+    // Do not copy users that the groups share: the copy would spread to all groups as a change.
     const needsUsers = signs && !(await users.sharesUsers(from, to));
     if (needsUsers) await users.copyUsers(from, to, signal, onlyAdds || isReturning);
-    // Groups first: consumers rebalance as soon as there is a route to the new topic.
+    // Copy groups first, because consumers rebalance as soon as the new topic has a route.
     const groups = await copyGroups(admin, { from, to, onlyAdds });
     const all = await userTopics(admin, from);
     const topics = all.filter(({ topic }) => !exceptTopics.includes(topic));
@@ -254,7 +253,7 @@ function settingsOf(settings: ReadonlyMap<string, string>): facts.Settings {
   return Object.fromEntries(settings);
 }
 
-/** For the operations of `gantry admin site`. */
+/** Builds the connection that the operations of `gantry admin site` need. */
 function siteOf({ runtime, sites }: Clients, brokers: facts.SiteBrokers): SiteConnection {
   const routes = Array.from(brokers, ([brokerName, all]) => {
     return [brokerName, { brokerName, cluster: '', addresses: new Map(all.entries()) }] as const;

@@ -1,15 +1,14 @@
 /**
  * Counts the messages of a topic that consumer groups have not read yet. A group that has read one
- * queue of a topic reads all of them, so a queue where it has no offset is unread. Pure.
+ * queue of a topic is expected to read all queues. If it has no offset in a queue, that queue is
+ * unread. Pure.
  */
 import type { QueueContents, TopicContents } from './facts.ts';
 
-/** Every group that has read any of `queues`. */
 export function readersOf(queues: readonly QueueContents[]): ReadonlySet<string> {
   return new Set(queues.flatMap(({ consumerOffsets }) => [...consumerOffsets.keys()]));
 }
 
-/** Messages in the queue that `group` has not read. */
 export function unreadBy(
   group: string,
   { offsetMin, offsetMax, consumerOffsets }: QueueContents,
@@ -24,7 +23,7 @@ export function unreadBy(
 export function unclaimedIn({ isLiteParent, light, queues }: TopicContents): number {
   const stored = storedIn(queues);
   if (isLiteParent !== true || light === undefined) return stored;
-  // What remains was sent without a lite topic, or its lite topic has expired.
+  // The other messages were sent without a lite topic, or their lite topic has expired.
   const received = queues.reduce((sum, { offsetMax }) => sum + offsetMax, 0);
   return Math.min(stored, Math.max(0, received - light.received));
 }
@@ -35,7 +34,10 @@ export function storedIn(queues: readonly QueueContents[]): number {
 
 type Light = NonNullable<TopicContents['light']>;
 
-/** By consumer group. If a group reads a queue only on other broker groups, all of it is unread here. */
+/**
+ * Counts the unread messages in light queues for each consumer group. If a consumer group has read a
+ * queue only on other broker groups, the whole queue counts as unread.
+ */
 export function unreadInLight(light: Light, elsewhere: readonly Light[]): Map<string, number> {
   const unread = new Map(light.unread);
   for (const [name, { messages, readers }] of light.queues ?? []) {

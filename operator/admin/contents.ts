@@ -11,7 +11,7 @@ import { readersOf, storedIn } from './consumer-lag.ts';
 import type { Inventory, TopicContents } from './facts.ts';
 import { inBatches } from './in-batches.ts';
 
-/** The broker looks at each light queue, and may have millions. */
+/** The timeout is long because the broker scans all light queues, and may have millions. */
 const BACKLOG_TIMEOUT_MS = 20_000;
 
 /** Reads the contents of all topics, unless `only` is given. */
@@ -53,7 +53,7 @@ export async function withDeletedGroups(
   }));
 }
 
-/** POP appends `_` or `+` and the topic, and the name of a group may contain `_` too. */
+/** The groups that may own a retry topic. POP appends `_TOPIC` or `+TOPIC`; groups may have `_` too. */
 function possibleOwners(retryTopic: string): string[] {
   const name = retryTopic.slice('%RETRY%'.length);
   return Array.from(name.matchAll(/[_+]|$/g), ({ index }) => name.slice(0, index));
@@ -104,7 +104,10 @@ export async function readInventory(admin: DirectAdmin, address: string): Promis
   };
 }
 
-/** False for retry topics, which are read from the start, and static topics, which bring their offsets. */
+/**
+ * Whether readers' offsets are copied to the topic. They are not copied to retry topics, which are read
+ * from the start, or to static topics, which keep their own offsets.
+ */
 export function takesReaders({ isStatic, readQueues, topic, writeQueues }: TopicDetails): boolean {
   const hasQueues = readQueues > 0 && writeQueues > 0;
   return hasQueues && isStatic !== true && ['user', 'deadLetter'].includes(topicKind(topic, []));
@@ -127,7 +130,7 @@ async function readGroupNames(admin: DirectAdmin, address: string): Promise<Inve
   return new Set(groups.map(({ groupName }) => groupName).filter((name) => !isOwnGroup(name)));
 }
 
-/** Groups of light queues are never listed. */
+/** Brokers never list the groups of light queues, so these groups do not count as deleted. */
 function isDeleted(group: string, listed: ReadonlySet<string>): boolean {
   return !(listed.has(group) || isOwnGroup(group) || group.startsWith('%LMQ%'));
 }

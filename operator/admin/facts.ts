@@ -14,7 +14,6 @@ export type BrokerSite = Pick<SiteGroup, 'role'> &
 
 export type Settings = Readonly<Record<string, string>>;
 
-/** Why a process refused the request. */
 export interface Refused {
   readonly refused: string;
 }
@@ -27,11 +26,11 @@ export type Found<T> = T | 'none' | undefined;
 export interface BrokerFacts {
   readonly brokerName: string;
   readonly clusterName: string;
-  /** 0: the master. */
+  /** The master has the id 0. */
   readonly brokerId: number;
   /** The wire protocol's version, such as `V5_3_3`. */
   readonly version: string;
-  /** Offsets of the log, in bytes. */
+  /** The range of the log, in bytes. */
   readonly offsetMin: number;
   readonly offsetMax: number;
   /** The store time of the oldest message; the current time if there are no messages. */
@@ -44,15 +43,15 @@ export interface BrokerFacts {
   readonly pending: PendingMessages;
   readonly backup?: BackupFacts;
   readonly tier?: TierFacts;
-  /** The number of kept messages that the other site lacked at a promotion; absent if none. */
+  /** Number of stored messages that the other site lacked when it was promoted; absent if zero. */
   readonly lostMessages?: number;
 }
 
-/** Messages that a broker keeps for itself, until it delivers them to their topics. */
+/** Messages that a broker holds back, and later delivers to their topics. */
 export interface PendingMessages {
   /** The number of delayed messages for each delay, such as `5m`. */
   readonly delayed: ReadonlyMap<string, number>;
-  /** Messages with a delivery time. */
+  /** The number of messages that wait for their delivery time. */
   readonly timed: number;
   /** Open transactions; undefined if the broker does not count them. */
   readonly transactions: number | undefined;
@@ -81,13 +80,12 @@ export interface Replica {
   /** The address that the replica gives to clients. */
   readonly address: string;
   readonly isAlive: boolean;
-  /** Whether it is in the SyncStateSet. */
+  /** Whether the replica is in the SyncStateSet. */
   readonly isInSync: boolean;
 }
 
 export interface ElectionPreview extends ElectionLoss {
   readonly masterEpoch: number;
-  /** The broker that would be elected. */
   readonly brokerId: number;
   /** Whether a running broker had every confirmed record when it last served. */
   readonly hasCompleteBroker: boolean;
@@ -120,10 +118,10 @@ export interface TopicSettings {
   readonly topic: string;
   readonly readQueues: number;
   readonly writeQueues: number;
-  /** 2 write, 4 read, 6 both. */
+  /** Permission: 2 is write, 4 is read, 6 is both. */
   readonly perm: number;
   readonly order: boolean;
-  /** Such as `message.type`. */
+  /** Topic attributes, such as `message.type`. */
   readonly attributes: Readonly<Record<string, string>>;
 }
 
@@ -134,15 +132,15 @@ export interface GroupSettings {
   readonly consumeOrderly: boolean;
   readonly retryTimesMax: number;
   readonly retryQueues: number;
-  /** Absent when read: the defaults. Absent when written: the broker keeps what it has. */
+  /** If absent in a result, the defaults apply. If absent in a write, the broker keeps its value. */
   readonly retryPauses?: RetryPauses;
-  /** When written, an undefined value removes its attribute; attributes that are not named stay. */
+  /** In a write, an undefined value removes the attribute. Attributes that are not listed stay. */
   readonly attributes?: Readonly<Record<string, string | undefined>>;
-  /** Only when read. After a rollback, a broker keeps the canary attributes but ignores them. */
+  /** Set in results if the broker was downgraded, and stores canary attributes but ignores them. */
   readonly ignoresCanary?: true;
 }
 
-/** In milliseconds: a list, or pauses that grow. */
+/** Pauses between retries, in milliseconds: either a list, or an exponential backoff. */
 export type RetryPauses =
   | { readonly next: readonly number[] }
   | { readonly initial: number; readonly max: number; readonly multiplier: number };
@@ -151,9 +149,8 @@ export interface TopicContents {
   readonly topic: string;
   readonly kind: 'user' | 'retry' | 'deadLetter' | 'system';
   readonly queues: readonly QueueContents[];
-  /** The store time of its newest message; absent if there is none, or the broker does not tell it. */
+  /** Store time of the newest message; absent if there is none, or the broker does not report it. */
   readonly newestMs?: number;
-  /** The topic's `retention.hours`. */
   readonly retentionHours?: number;
   /** The keys of a compacted topic must stay, even after every group has read them. */
   readonly isCompacted?: boolean;
@@ -161,23 +158,22 @@ export interface TopicContents {
   readonly light?: Omit<LightBacklog, 'topic'>;
   /** The topic has the type `LITE`: consumers are meant to read from its lite topics. */
   readonly isLiteParent?: boolean;
-  /** What connected groups without offsets, such as broadcasting ones, have not pulled yet. */
+  /** For each connected group without offsets (e.g. broadcasting), the messages not yet pulled. */
   readonly unpulled?: ReadonlyMap<string, number>;
-  /** Groups that were deleted and have left their offsets. */
+  /** Deleted consumer groups whose offsets still exist. */
   readonly deletedReaders?: readonly string[];
   /** The topic holds the retries of a group that was deleted. */
   readonly isOrphaned?: boolean;
 }
 
-/** The names that a broker group knows, and who reads what there. */
+/** The topics and consumer groups of a broker group, and which groups read which topics. */
 export interface Inventory {
-  /** The topics of all kinds. */
   readonly topics: ReadonlySet<string>;
-  /** The consumer groups of users. */
+  /** The consumer groups, without the system's own groups. */
   readonly groups: ReadonlySet<string>;
   /** The consumer groups that have offsets, by topic. */
   readonly readers: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The groups with an offset in every queue, for each topic to which readers can be copied. */
+  /** For each topic that `takesReaders`, the groups that have an offset in every queue. */
   readonly begun: ReadonlyMap<string, ReadonlySet<string>>;
   readonly light: readonly LightBacklog[];
 }
@@ -188,7 +184,7 @@ export interface Compared {
   readonly witnesses: readonly string[];
 }
 
-/** What only the broker at `address` has, and a person has agreed to delete. */
+/** Things that exist only on the broker at `address`, and that a person has agreed to delete. */
 export interface Leftovers extends Compared {
   readonly topics: readonly string[];
   readonly groups: readonly string[];
@@ -201,17 +197,17 @@ export interface Leftovers extends Compared {
 
 export interface QueueContents {
   readonly queueId: number;
-  /** Messages `[offsetMin, offsetMax)` are there. */
+  /** The queue contains the messages `[offsetMin, offsetMax)`. */
   readonly offsetMin: number;
   readonly offsetMax: number;
-  /** The next message of each group that has consumed the topic on this broker. */
+  /** The consumer offset of each group that has consumed the topic on this broker. */
   readonly consumerOffsets: ReadonlyMap<string, number>;
 }
 
 interface Route {
   readonly from: string;
   readonly to: string;
-  /** `to` has old data: its users stay as they are, and new readers begin after its messages. */
+  /** Whether `to` has old data. If so, its users are kept, and new readers skip its old messages. */
   readonly isReturning?: boolean;
 }
 
@@ -221,9 +217,8 @@ export interface ReadersRoute extends Route {
 }
 
 export interface CopyRoute extends Route {
-  /** Topics that are not copied. */
   readonly exceptTopics?: readonly string[];
-  /** Nothing that `to` already has is changed. */
+  /** If true, nothing that `to` already has is changed. */
   readonly onlyAdds?: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Finds and removes what only a returning broker group has. May be repeated. */
+/** Finds and removes the topics, groups and users that only a returning broker group has. Idempotent. */
 import { isDeepStrictEqual } from 'node:util';
 import { type DirectAdmin, RemoteRefusal, type StoredUser } from '../../client/mod.ts';
 import type { Compared, Leftovers } from './facts.ts';
@@ -11,7 +11,7 @@ export async function removeTopicsAndGroups(
   leftovers: Leftovers,
 ): Promise<void> {
   const { address, brokerNames, clusterName, groups, nameServers, topics, witnesses } = leftovers;
-  // A name server can only forget a topic for the whole cluster, which may have further brokers.
+  // A name server deletes a route for the whole cluster, so first check the remaining brokers.
   const forget = async (nameServer: string, topic: string): Promise<void> => {
     const { brokers } = await admin.clusterInfo(nameServer);
     for (const { addresses, brokerName, cluster } of brokers.values()) {
@@ -25,9 +25,10 @@ export async function removeTopicsAndGroups(
     // Somebody may be creating the topic right now, on one broker group after another.
     const found = await Promise.all(witnesses.map((at) => admin.findTopic(at, topic)));
     if (found.some((one) => one !== undefined)) continue;
-    // A name server that does not answer now loses the topic with its next restart.
+    // If a name server does not answer, it keeps the route until it restarts.
     const forgetAll = () => Promise.allSettled(nameServers.map((at) => forget(at, topic)));
-    // Before, as a retry skips deleted topics; and after, as the topic may be registered again.
+    // Delete the route first, because a retry skips deleted topics. Delete it again afterwards, because
+    // the broker may have registered the topic in between.
     await forgetAll();
     await admin.deleteTopic(address, topic);
     await forgetAll();
@@ -36,8 +37,9 @@ export async function removeTopicsAndGroups(
 }
 
 /**
- * Groups share changes of users by themselves, but only those with versions, and only if they reach
- * each other (ADR 38). What is written here reaches all groups, so it must change no witness.
+ * Makes the users of a returning group match those of the other groups (the witnesses). Groups
+ * synchronize only users that have versions, and only if the groups can reach each other (ADR 38). Each
+ * write here spreads to all groups, so it must not change the users of a witness.
  */
 export async function alignUsers(
   users: DirectAdmin,
@@ -49,7 +51,7 @@ export async function alignUsers(
     try {
       for (const change of await changesOf(users, name, leftovers)) await change();
     } catch (error) {
-      // A user that an option of the broker defines does not come from the claim.
+      // Skip a user that a broker option defines. That user is not left over from the old volume.
       if (!(error instanceof RemoteRefusal && error.remark.includes(' defines it'))) throw error;
     }
   }

@@ -12,7 +12,7 @@ import type { Call } from './call-kinds.ts';
 import { CALLS, type Caller, type ClusterAccess } from './cluster-access.ts';
 
 const CONNECTIONS_MAX = 256;
-/** The connections of a caller are closed when no reconcile has used it for this time. */
+/** A caller's connections are closed if no reconcile has used them for this long. */
 const CALLER_IDLE_MS = 600_000;
 const TIMEOUTS = { connectTimeoutMs: 1000, callTimeoutMs: 2000 };
 
@@ -21,10 +21,10 @@ interface Opened {
   readonly close: () => Promise<unknown>;
 }
 
-/** The open accesses, by the text of their caller. All accesses share this map. */
+/** The open `ClusterAccess` of each caller, keyed by the caller as text. All of them share the map. */
 type Callers = Map<string, Opened & { readonly usedMs: number }>;
 
-/** Access to running processes; close it by disposing of it. */
+/** Opens an access to running servers. Dispose of the access to close its connections. */
 export function liveAccess(runtime: Runtime): ClusterAccess {
   return open(runtime, {}, new Map()).access;
 }

@@ -63,7 +63,7 @@ export async function copyTopics(
   return wanted.filter(({ topic }) => after.has(topic)).length;
 }
 
-/** A topic never loses queues here, because the messages in the removed queues would be hidden. */
+/** Never reduces the number of queues, because that would hide the messages in the removed queues. */
 function withQueuesOf(
   topic: TopicSettings,
   before: Pick<TopicSettings, 'readQueues' | 'writeQueues'> = topic,
@@ -75,7 +75,10 @@ function withQueuesOf(
   };
 }
 
-/** More queues would split the messages of one key over two queues, which breaks order and compaction. */
+/**
+ * Whether a topic must not be copied. More queues would split one key's messages over two queues, which
+ * breaks ordering and compaction.
+ */
 export function staysInPlace(topic: TopicSettings): boolean {
   return isOrdered(topic) || topic.attributes['cleanup.policy'] === 'COMPACTION';
 }
@@ -88,7 +91,7 @@ function byName(groups: readonly GroupConfig[]): Map<string, GroupConfig> {
   return new Map(groups.map((group) => [group.groupName, group]));
 }
 
-/** A broker group that returns may still have a canary that has ended meanwhile. */
+/** Returns changes that remove an ended canary, which a returning broker group may still have. */
 function staleCanaryOf(group: GroupConfig, other: GroupConfig): Record<string, undefined> {
   return canaryRemovalOf(
     [...other.attributes.keys()].filter((name) => !group.attributes.has(name)),

@@ -1,10 +1,10 @@
 /**
- * Gives the readers that one broker knows an offset in each queue of another broker, or of the same. A
- * broker treats a reader without an offset as a new group, which may begin at the end.
+ * Copies readers (consumer groups that have offsets) from one broker to another, or to the same broker.
+ * Each reader gets an offset in each queue. Without an offset, a broker treats the reader as a new
+ * group, which may start at the end of the queue.
  *
- * Bounds: a topic that lacks nothing costs no call of its own, so a copy that ran out of time gets
- * further the next time. A copy for one topic reads no other topics or offsets, because thousands of
- * such copies may follow each other.
+ * Bounds: no call is made for a topic that lacks nothing, so a copy that timed out gets further next
+ * time. A copy for one topic reads no other topics or offsets, because thousands of copies may follow.
  */
 import {
   type CommittedOffset,

@@ -11,9 +11,7 @@ export const FIXED_ATTRIBUTES: ReadonlyMap<string, string> = new Map([
   ['cleanup.policy', 'DELETE'],
 ]);
 
-/**
- * Attributes that differ are set, superfluous ones are removed, and unchanged ones are left out.
- */
+/** Sets the attributes that differ, removes the unwanted ones, and omits the unchanged ones. */
 export function topicRequest(topic: TopicSettings, before: TopicDetails | undefined): TopicUpdate {
   const current = before?.attributes ?? new Map<string, string>();
   const set = Object.entries(topic.attributes).filter(([name, value]) => {

@@ -1,11 +1,10 @@
 /**
- * Decides for each group of a broker set which options for backups and for a restore it gets. Brokers
- * do the work themselves. Pure.
+ * Decides which backup and restore options each group of a broker set gets. The brokers do the actual
+ * work. Pure.
  *
- * Invariant: only the groups that a set begins with are restored, and each at most once. Until the
- * first broker of a group has started, the group's file has the restore options and the group has no
- * other broker. So no empty broker is elected, and a later empty volume is filled by the group, not
- * from the bucket.
+ * Invariant: only the initial groups of a set are restored, each at most once. Until a group's first
+ * broker has started, `broker.conf` has the restore options and the group has no other broker. So no
+ * empty broker is elected, and a later empty volume is filled from the group, not from the bucket.
  */
 import {
   type BrokerSetSpec,
@@ -41,7 +40,7 @@ export interface GroupBucket {
   readonly properties: Properties;
 }
 
-/** A group that is being removed has messages until it is stopped. */
+/** A group that is being removed counts as holding messages until it is stopped. */
 export function holdsMessages({ isWanted, was }: Group): boolean {
   return isWanted || was?.drain?.step !== 'Stopping';
 }
@@ -65,7 +64,7 @@ export function withBuckets<G extends Group>(
     followed === undefined &&
     groupStatus.length === 0 &&
     !conditions.some(({ type }) => type === 'Restored');
-  // A restore with too few groups is refused, and a person then adds the missing groups.
+  // A restore with too few groups is refused. The groups that a person then adds are restored too.
   const isBeginning = isNew || groupStatus.some(({ restore }) => restore === 'Restoring');
   return groups.map((group) => {
     const restore = spec.restore && restoreOf(group, isBeginning);
@@ -83,13 +82,13 @@ function restoreOf(group: Group, isBeginning: boolean): GroupRestore | undefined
   const before = was?.restore;
   if (before === 'Restored' || before === 'Skipped') return before;
   if (file !== undefined && isRestoring(file)) return hasStarted(group) ? 'Restored' : 'Restoring';
-  // The status is written after the file, so it may be one step behind.
+  // The status is written after `broker.conf`, so the status may be one step behind.
   if (before === 'Restoring') return file || hasStarted(group) ? 'Restored' : 'Restoring';
   if (!isBeginning) return undefined;
   return isUnused(group) ? 'Restoring' : 'Skipped';
 }
 
-/** A broker listens only when its store is complete. */
+/** A broker opens its port only after its store is completely restored. */
 function hasStarted({ brokers, replicas, set }: Group): boolean {
   if (set === undefined) return false;
   return (

@@ -1,4 +1,4 @@
-/** The status of the backups and of the restore of a broker set, from what its brokers say. Pure. */
+/** Computes the backup and restore status of a broker set from the reports of its brokers. Pure. */
 import type {
   BackupSummary,
   BrokerSetSpec,
@@ -48,14 +48,14 @@ function factsOf({ brokers }: Group) {
   return brokers.flatMap(({ name, facts }) => (facts?.backup ? [{ name, ...facts.backup }] : []));
 }
 
-/** The broker that has seen the newest backup. */
+/** Returns the report of the broker that has seen the newest backup. */
 function bestInformed(group: Group) {
   return factsOf(group)
     .filter(({ isKnown }) => isKnown)
     .toSorted((one, other) => (other.last?.timeMs ?? 0) - (one.last?.timeMs ?? 0))[0];
 }
 
-/** The last status stays while no broker has read the bucket. */
+/** Keeps the previous status until a broker has read the bucket. */
 function backupOf(group: Group): GroupBackup | undefined {
   const best = bestInformed(group);
   if (best === undefined) return group.was?.backup;
@@ -111,7 +111,7 @@ function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<
       return [{ type, status: 'False', reason: 'Skipped', message }];
     }
     case 'Restoring': {
-      // The last lines of a broker's output are in the status of its pod.
+      // The pod's status contains the last lines of the broker's output.
       const [message] = /Cannot restore group .*/.exec(first?.pod?.trouble?.message ?? '') ?? [];
       return message === undefined
         ? [{ type, status: 'False', reason: 'Restoring', message: `${name} is being restored` }]
@@ -120,7 +120,7 @@ function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<
   }
 }
 
-/** With milliseconds, because the time is meant for `restore.until`. */
+/** Includes milliseconds, because users copy the time into `restore.until`. */
 function show(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

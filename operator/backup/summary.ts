@@ -22,10 +22,8 @@ const WORST_FIRST: readonly (ReasonOf<'BackedUp'> | ReasonOf<'Restored'> | Reaso
   'Current',
   'Done',
 ];
-/** The limit of a condition's message. */
 const MESSAGE_CHARACTERS_MAX = 32_768;
 
-/** What the status of a broker set says. */
 export interface SetBackups {
   readonly summary: BackupSummary | undefined;
   readonly conditions: readonly StatedCondition<Type>[];
@@ -35,7 +33,7 @@ interface Component {
   readonly backups?: SetBackups;
 }
 
-/** The times to which every part can be restored; none while a part has no backup. */
+/** The time range to which all parts can be restored. There is none if a part has no backup. */
 export function summaryOf(each: readonly (BackupSummary | undefined)[]): BackupSummary {
   const lasts = each.flatMap((one) => one?.lastAt ?? []).toSorted();
   const froms = each.flatMap((one) => one?.restorableFrom ?? []).toSorted();
@@ -45,7 +43,7 @@ export function summaryOf(each: readonly (BackupSummary | undefined)[]): BackupS
   return { lastAt, ...(isShared && restorableFrom <= lastAt && { restorableFrom }) };
 }
 
-/** The worst of several conditions of one type, with the messages of all that share its reason. */
+/** Returns the worst of the conditions, with the messages of all conditions of the same reason. */
 export function worstOf<C extends StatedCondition<Type>>(conditions: readonly C[]): C | undefined {
   const rankOf = ({ reason }: C): number => WORST_FIRST.indexOf(reason);
   const [worst] = conditions.toSorted((one, other) => rankOf(one) - rankOf(other));
@@ -55,7 +53,7 @@ export function worstOf<C extends StatedCondition<Type>>(conditions: readonly C[
   return { ...worst, message: messages.join('\n').slice(0, MESSAGE_CHARACTERS_MAX) };
 }
 
-/** Empty for a component that uses no bucket. */
+/** The result is empty if the component uses no bucket. */
 export function backupsOfComponent(status: {
   readonly backup?: BackupSummary;
   readonly conditions?: readonly Condition[];

@@ -84,7 +84,7 @@ async function actOnSet(action: SetAction, acting: Acting): Promise<void> {
       return removeGroup(action.group, acting);
     case 'RemoveBroker':
     case 'StopGroup':
-      // Done by applying the group with fewer pods.
+      // Nothing to do here: applying the group with fewer pods removes the broker.
       return;
   }
 }
@@ -161,13 +161,13 @@ async function forget(
   return (await access.forgetReplicas(leader, replicas, signal)) === 'done';
 }
 
-/** The ConfigMap goes last: it says how far the removal of the group has come. */
+/** Deletes the ConfigMap last, because the ConfigMap records the progress of the removal. */
 async function removeGroup(group: string, acting: Acting): Promise<void> {
   const { object, observed, context } = acting;
   const { controllers = [], leader, groups } = observed;
   const known = groups.find(({ name }) => name === group)?.replicas;
   const mayBeKnown = controllers.length > 0 && (leader === undefined || known !== undefined);
-  // Otherwise a later group of this name would wait for brokers that are gone.
+  // The controllers must forget the group, or a new group of this name would wait for old brokers.
   if (mayBeKnown && !(await forget({ group }, acting))) return;
   if (!(await tellOtherGroups(group, acting))) return;
   const kept = groups
@@ -183,7 +183,7 @@ async function removeGroup(group: string, acting: Acting): Promise<void> {
   reportKeptObjects(group, acting);
 }
 
-/** At a standby, the tiered objects belong to the primary. */
+/** Reports nothing at a standby site, because the tiered objects belong to the primary. */
 function reportKeptObjects(group: string, { context, manifest, object, observed }: Acting): void {
   if (observed.site?.isFollowing === true) return;
   const was = object.status?.groupStatus?.filter(({ name }) => name === group) ?? [];
@@ -191,7 +191,10 @@ function reportKeptObjects(group: string, { context, manifest, object, observed 
   for (const event of keptObjectsEvents(was, why)) report(context, object, event);
 }
 
-/** Otherwise each change of users would wait for the removed group. One group tells all other groups. */
+/**
+ * Makes the other groups forget `removed`, so that changes of users do not wait for it. One successful
+ * call is enough, because that group tells all the others.
+ */
 async function tellOtherGroups(removed: string, { observed, context }: Acting): Promise<boolean> {
   if (observed.site?.isFollowing === true) return true;
   const answers = await Promise.all(
@@ -202,14 +205,14 @@ async function tellOtherGroups(removed: string, { observed, context }: Acting): 
   return answers.length === 0 || answers.includes('done');
 }
 
-/** Copies consumer groups, topics and then readers. The new group opens only when it has them all. */
+/** Copies consumer groups, topics and then readers. The new group opens only after all are copied. */
 async function copyMetadata(action: CopyMetadata, acting: Acting): Promise<void> {
   const { object, context, observed } = acting;
   const { from, to, exceptTopics, thenOpen } = action;
   const [source, target] = [findAddress(from, observed), findAddress(to, observed)];
   if (source === undefined || target === undefined) return;
   if (!(await removeLeftovers(action, target, acting))) return;
-  // Only a group that joins its own set takes over settings.
+  // Overwrite existing settings only if the target is a new group in the same set as the source.
   const onlyAdds = !thenOpen || !observed.groups.some(({ name }) => name === from);
   const copied = await context.access.copyMetadata(
     {
@@ -236,14 +239,13 @@ async function copyMetadata(action: CopyMetadata, acting: Acting): Promise<void>
   report(context, object, { reason: 'MetadataCopied', action: action.kind, message });
 }
 
-/** Skips groups that are down: they must not keep a new group from taking over their load. */
+/** Skips groups that are down, because the new group must be able to take over their load. */
 function sourcesOfReaders({ from, thenOpen, to }: CopyMetadata, observed: Observed): Set<string> {
   const target = observed.groups.find(({ name }) => name === to);
   const witnesses = thenOpen && target !== undefined ? witnessesOf(target, observed) : [];
   return new Set([from, ...witnesses.flatMap(({ inventory, name }) => (inventory ? name : []))]);
 }
 
-/** Returns whether the copy succeeded. */
 async function copyReaders(
   { from, leftovers, to }: Pick<CopyMetadata, 'from' | 'leftovers' | 'to'>,
   acting: Acting,
@@ -273,7 +275,7 @@ async function removeLeftovers(
       action,
       message: `${to} returns on kept claims and ${what}`,
     });
-  // Report first: after an interrupted deletion, nobody could tell what was removed.
+  // Report before deleting. After an interrupted deletion, nobody could tell what was removed.
   if (shown.length > 0) {
     context.log.warn('A returning broker group loses what no other has', { group: to, shown });
     tell('LeftoversRemoved', `loses what no other group has: ${showSome(shown)}`);
@@ -297,7 +299,7 @@ async function removeLeftovers(
   return true;
 }
 
-/** Only the file is changed here; the next reconcile updates the running broker. */
+/** Changes only `broker.conf`. The next reconcile updates the running broker. */
 async function openGroup(
   group: string,
   { object, manifest, plan, keys, context }: Acting,
@@ -314,7 +316,7 @@ async function openGroup(
 interface ClaimMarks {
   readonly owner?: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** Null removes the mark. */
+  /** Null removes the annotation. */
   readonly drainedAt: string | null;
 }
 

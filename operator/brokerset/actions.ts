@@ -23,7 +23,7 @@ export type QuietAction =
   | MarkInSync
   | MarkTierId;
 
-/** Removes something that clients may be using: at most one per reconcile. */
+/** An action that removes something that clients may be using. At most one runs per reconcile. */
 export type DisruptiveAction =
   | DisruptiveUnitAction
   | ForceElection
@@ -62,9 +62,8 @@ export interface CopyMetadata {
   readonly to: string;
   /** Topics that `to` has already. */
   readonly exceptTopics: readonly string[];
-  /** Whether `to` may be opened after the copy. */
   readonly thenOpen: boolean;
-  /** Set if `to` returns on kept claims: what a person has approved to delete first. */
+  /** Set if `to` returns with its old claims. Lists what is deleted first, as a person approved. */
   readonly leftovers?: {
     readonly topics: readonly string[];
     readonly groups: readonly string[];
@@ -88,7 +87,7 @@ export interface MarkDrained {
   readonly claims: readonly { readonly name: string; readonly uid: string }[];
 }
 
-/** Writes the `tierId` of its group on a claim. */
+/** Annotates a claim with the `tierId` of its broker group. */
 export interface MarkTierId {
   readonly kind: 'MarkTierId';
   readonly claim: string;

@@ -1,6 +1,6 @@
 /**
- * Steps that wait for a person's approval. No later step has the same name, so an annotation that is
- * left behind approves nothing more. Pure.
+ * Steps that wait for a person's approval. Each step has a unique name, so an old approval annotation
+ * cannot approve a later step. Pure.
  */
 import { annotations, type Metadata } from '../../manifest/mod.ts';
 import { listedNames } from '../workload/gates.ts';

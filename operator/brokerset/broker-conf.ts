@@ -15,15 +15,15 @@ import { siteProperties } from './site.ts';
 import { tierOptionsOf } from './tiering/options.ts';
 
 export interface Files {
-  /** By group. */
+  /** The options of each group, by group name. */
   readonly properties: ReadonlyMap<string, Properties>;
   /** Keys that brokers would refuse, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
 }
 
 /**
- * The file of every group that can have one. A group whose objects have another owner gets none,
- * and a new group gets none until the name servers and controllers are known.
+ * Computes each group's `broker.conf`. Skips a group whose objects have another owner. Also skips a new
+ * group until the addresses of the name servers and controllers are known.
  */
 export function filesOf(observed: Observed, scaling: ScalingPlan, keys: KeyTable): Files {
   const { brokerSet } = observed;
@@ -49,7 +49,7 @@ export function filesOf(observed: Observed, scaling: ScalingPlan, keys: KeyTable
   return { properties, refused };
 }
 
-/** The servers from the spec, or from the current file while a referenced object does not exist. */
+/** Takes server addresses from the spec, or from `broker.conf` if a referenced object is missing. */
 function serversOf(group: ObservedGroup, observed: Observed) {
   const { file } = group;
   const nameServers = observed.nameServers ?? file?.['namesrvAddr']?.split(';');
@@ -62,7 +62,7 @@ function serversOf(group: ObservedGroup, observed: Observed) {
   };
 }
 
-/** Leaves out brokers with an unknown id or zone; consumers in their zones read from the master. */
+/** Omits brokers whose id or zone is unknown. Consumers in their zones read from the master. */
 function zonesOf({ brokers }: ObservedGroup): [id: number, zone: string][] {
   return brokers.flatMap(({ replica, zone }) => (replica && zone ? [[replica.id, zone]] : []));
 }
@@ -75,8 +75,8 @@ function heartbeatIn(file: Properties | undefined): number | undefined {
 const MIN = 'minInSyncReplicas';
 
 /**
- * A master refuses messages while fewer replicas are in sync than its minimum, so the minimum is
- * raised only after the group has reached it. A new group has no senders to interrupt.
+ * Raises `minInSyncReplicas` only after enough replicas are in sync, because the master would refuse
+ * messages until then. A new group gets the wanted value at once, because it has no senders.
  */
 function withReachedMin(wanted: Properties, group: ObservedGroup): Properties {
   const { file } = group;
@@ -86,7 +86,7 @@ function withReachedMin(wanted: Properties, group: ObservedGroup): Properties {
   return { ...wanted, [MIN]: String(before) };
 }
 
-/** False for groups with another owner, and for groups that are neither wanted nor exist. */
+/** False if the group has another owner, or if the group is not wanted and does not exist. */
 function isRendered(group: ObservedGroup): boolean {
   return group.foreign === undefined && (group.isWanted || hasObjects(group));
 }

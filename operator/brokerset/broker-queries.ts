@@ -37,7 +37,6 @@ import { findLeavingGroup } from './scaling/leaving-groups.ts';
 import { lostAt } from './scaling/lost-messages.ts';
 import { findSilent, isReturning, isUnopened, witnessesOf } from './scaling/witnesses.ts';
 
-/** The broker set that queries are about. */
 export interface QueriedSet {
   readonly object: LiveBrokerSet;
   readonly brokerSet: BrokerSet;
@@ -64,8 +63,8 @@ interface Servers {
 }
 
 /**
- * `host:port` of each server that the spec refers to, by the IP addresses of its pods; undefined for
- * a pod without one.
+ * Returns the pod IP and port of each server that the spec refers to. An entry is undefined if the pod
+ * has no IP address.
  */
 function addressesOf(
   { component, port, reference: { ref, addresses = [] } }: Servers,
@@ -81,7 +80,7 @@ function addressesOf(
     .map(({ status }) => status?.podIP && formatAddress({ host: status.podIP, port }));
 }
 
-/** The controllers' state of the groups; nothing if they have no leader or do not answer. */
+/** Asks the controllers about the groups. Returns nothing if there is no leader or no answer. */
 export async function queryControllers(
   groups: readonly string[],
   queried: QueriedSet,
@@ -187,18 +186,18 @@ export function routesTo(brokerName: string, cluster: string, answers: Answers):
   return { asked: answers.length, answered: answered.length, leading: leading.length };
 }
 
-/** The group that is removed next, and the groups that return. */
+/** The group that is removed next, and the groups that return with their old claims. */
 function movingGroups(groups: readonly ObservedGroup[]): ObservedGroup[] {
   const leaving = findLeavingGroup(groups);
   return groups.filter((group) => group === leaving || isReturning(group));
 }
 
-/** Whether a group leaves, returns, or is about to open. */
+/** Whether any group is leaving, returning, or about to be opened. */
 function isScaling(groups: readonly ObservedGroup[]): boolean {
   return movingGroups(groups).length > 0 || groups.some((it) => isUnopened(it) && isServing(it));
 }
 
-/** While the set scales, queries the topics of all groups, and the contents of the moving groups. */
+/** While the set scales, queries all groups' topics, and the contents of `movingGroups`. */
 export async function queryContents(
   groups: readonly ObservedGroup[],
   { context: { access, signal } }: QueriedSet,
@@ -217,7 +216,7 @@ export async function queryContents(
   );
 }
 
-/** The messages on the groups whose history is to be checked again. */
+/** Queries the contents of each group that only serves its history, if a new check is due. */
 export function queryHistories(
   groups: readonly ObservedGroup[],
   { context: { access, clock, signal } }: QueriedSet,
@@ -259,7 +258,7 @@ export function queryLeftoverUsers(
   );
 }
 
-/** Groups of other sets of the cluster; asked only while this set scales. */
+/** Queries the groups of the cluster's other sets, but only while this set scales. */
 export async function queryOtherGroups(
   groups: readonly ObservedGroup[],
   queried: QueriedSet,
@@ -283,7 +282,7 @@ async function queryOtherSet(set: LiveBrokerSet, queried: QueriedSet): Promise<O
   return [...answering.filter(({ isClosed }) => !isClosed), ...silent];
 }
 
-/** The groups that may have served: by the status, or by claims from before the set was created. */
+/** The groups that clients may have used, judging by the status and by claims older than the set. */
 function usedGroupsOf({ metadata: set, status }: LiveBrokerSet, { context }: QueriedSet): string[] {
   const claims = context.caches
     .of(resources.claims)
@@ -306,7 +305,7 @@ function usedGroupsOf({ metadata: set, status }: LiveBrokerSet, { context }: Que
     .map(({ name }) => name);
 }
 
-/** A stored status has no empty lists. */
+/** The API server drops empty lists, so `members` may be missing. */
 function podsOf({ members = [] }: Partial<GroupStatus>): GroupStatus['members'] {
   return members;
 }

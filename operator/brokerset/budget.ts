@@ -1,6 +1,6 @@
 /**
- * The disruption budget of a group with replicas counts the pods that are labelled as in sync. This
- * keeps the labels current, and says why evictions are blocked. Pure.
+ * The disruption budget of a replicated group counts the pods that are labelled as in sync. This file
+ * keeps the labels current, and explains why evictions are blocked. Pure.
  */
 import { type BrokerSetSpec, isDledger, keptInSync } from '../../manifest/mod.ts';
 import type { Eviction } from '../workload/risks.ts';
@@ -14,7 +14,7 @@ export interface MarkInSync {
   readonly isInSync: boolean;
 }
 
-/** Labels stay as they are while the controllers do not answer. */
+/** Plans changes of the in-sync labels. Plans none while the controllers do not answer. */
 export function inSyncMarks({ groups }: Observed): MarkInSync[] {
   return groups
     .filter(({ replicas, foreign }) => replicas !== undefined && foreign === undefined)
@@ -26,7 +26,7 @@ export function inSyncMarks({ groups }: Observed): MarkInSync[] {
     });
 }
 
-/** Why the budget allows no eviction at all. `busy` names the units of a rolling update. */
+/** Why the budget allows no eviction at all. `busy` lists the pods that are being replaced. */
 export function findFullBlock(
   group: ObservedGroup,
   observed: Observed,
@@ -45,7 +45,7 @@ export function findFullBlock(
 function whyUnknown({ brokerSet, leader }: Observed): string {
   if (isDledger(brokerSet.spec)) return 'no master says which brokers are in sync';
   if (leader !== undefined) return 'the controllers do not know its brokers yet';
-  // Only controllers can remove an evicted broker from those that senders wait for.
+  // Senders wait for an evicted broker until the controllers remove it from the SyncStateSet.
   return 'no controller answers, so senders would wait for it. If the only controller was evicted, uncordon its node and evict the brokers first';
 }
 
@@ -62,7 +62,7 @@ export function findEvictionBlock(
   return { reason: isNew(group) ? 'Busy' : block.reason, message };
 }
 
-/** Empty while the controllers do not answer. */
+/** The pods that are not both in sync and ready. Empty while the controllers do not answer. */
 export function latePods({ brokers, replicas }: ObservedGroup): string[] {
   const late = replicas === undefined ? [] : brokers.filter((broker) => !counts(broker));
   return late.map(({ name }) => name);
@@ -76,7 +76,7 @@ function findShortage(group: ObservedGroup, spec: BrokerSetSpec): Eviction | und
   return { reason: 'TooFewLeft', message };
 }
 
-/** Until the pod is ready, the controllers' answer may be about the former pod of that name. */
+/** Requires a ready pod. Before that, the controllers may still describe the previous pod. */
 function counts({ membership, pod }: ObservedBroker): boolean {
   return membership?.isInSync === true && pod?.isReady === true;
 }

@@ -4,7 +4,7 @@ import { type Observed, servesHistory } from './observed.ts';
 import type { ReplicaPlan } from './scaling/replicas.ts';
 import { isReturning } from './scaling/witnesses.ts';
 
-/** Writes the owner of the data on a claim, and removes the mark that it was drained. */
+/** Annotates a claim with the owner of its data, and removes the `drainedAt` annotation. */
 export interface MarkClaim {
   readonly kind: 'MarkClaim';
   readonly claim: string;
@@ -15,9 +15,9 @@ export interface MarkClaim {
 }
 
 /**
- * A claim without an owner, such as one restored from a backup, is adopted when one of our pods is
- * about to use it, because only claims with our label are watched. A claim stays marked as drained
- * until its group is open again.
+ * Plans the annotations of claims. A claim without an owner (e.g. restored from a backup) is adopted
+ * just before our pod uses it, because only claims with our label are watched. A claim stays marked as
+ * drained until its group is open again.
  */
 export function claimMarks(
   observed: Observed,

@@ -67,7 +67,7 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
   });
 }
 
-/** A group that serves its history has few brokers on purpose. */
+/** Omits groups that only serve their history, because they have fewer brokers on purpose. */
 function takingBrokers({ groups }: Observed) {
   return groups.filter((group) => !servesHistory(group)).flatMap(({ brokers }) => brokers);
 }
@@ -99,7 +99,7 @@ function scalingSteps({ waiting, blocked, drains }: Plan['scaling']): {
   readonly draining?: StatedCondition<'Reconciling'>;
   readonly scalingOut?: StatedCondition<'Reconciling'>;
 } {
-  // A block has its own condition.
+  // Omit the message of a blocked removal, which is shown in a separate condition.
   const message = waiting.filter((one) => one !== blocked?.message).join('; ');
   if (message === '') return {};
   const isDraining = [...drains.values()].some(({ step }) => step !== 'History');
@@ -227,7 +227,7 @@ function drainCondition({ observed, plan: { replicas, scaling } }: StatusFacts):
     : { type, status: 'True', reason: blocked.reason, message: blocked.message };
 }
 
-/** Whether all groups take messages, and why not. */
+/** The `Ready` condition: whether all groups accept messages, and if not, why. */
 function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): StatedCondition {
   const type = 'Ready';
   const { brokerSet, groups, isDeleting } = observed;
@@ -266,7 +266,10 @@ export function isReadyGroup(group: ObservedGroup, plan: Plan): boolean {
   return takesMessages(group, plan) && !isMissingRoutes(group);
 }
 
-/** A standby takes them from the primary. The link is ignored, so that it delays no change here. */
+/**
+ * A standby group gets its messages from the primary. The state of the link between the sites is
+ * ignored, so that a broken link delays no change at this site.
+ */
 function takesMessages(group: ObservedGroup, plan: Plan): boolean {
   const { role } = group.site ?? {};
   const isAllowed = role === 'standby' || (role !== 'waiting' && isOpen(group, plan));
@@ -275,11 +278,11 @@ function takesMessages(group: ObservedGroup, plan: Plan): boolean {
 
 /** Whether the master refuses new messages, as with a full disk. Stored messages are still served. */
 function isUnwritable({ facts, site }: ObservedGroup): boolean {
-  // A standby never says that it is writable. The cluster's `StandbyReady` shows its full disk.
+  // A standby never reports that it is writable. `StandbyReady` on the cluster shows a full disk.
   return facts?.isWritable === false && site?.role !== 'standby';
 }
 
-/** Whether clients may write to the group, according to its file and to its running broker. */
+/** Whether both `broker.conf` and the running broker let clients write to the group. */
 function isOpen({ name, file, settings }: ObservedGroup, { scaling }: Plan): boolean {
   const isFilled = file === undefined || writeAccessOf(file) !== 'Closed';
   const permission = settings?.['brokerPermission'];

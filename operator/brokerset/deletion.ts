@@ -1,13 +1,13 @@
 /**
- * A broker set that is deleted while its cluster stays is drained first: its groups are removed
- * one after another, each when all of its messages are read. A finalizer keeps the set until then.
+ * If a broker set is deleted while its cluster stays, the set is drained first. Its groups are removed
+ * one at a time, each after all of its messages are read. A finalizer keeps the set until then.
  *
- * A set is deleted at once when it is the last of a cluster without a RocketMQCluster, when its
- * RocketMQCluster or namespace is deleted too, or when an annotation allows it. The same holds
- * where a drain is impossible: with foreground deletion the garbage collector deletes the pods at
- * once, and with `--cascade=orphan` they are to stay.
+ * A set is deleted without a drain if:
+ * - it is the last set of a cluster that has no RocketMQCluster;
+ * - its RocketMQCluster or namespace is deleted too, or an annotation allows it;
+ * - a drain is impossible: foreground deletion removes the pods at once, `--cascade=orphan` keeps them.
  *
- * Even then, brokers first delete the tiered messages that nobody could read without their claims.
+ * Even then, brokers first delete the tiered messages that nobody could read without the claims.
  */
 import { annotations, type BrokerSet, finalizers, type GroupStatus } from '../../manifest/mod.ts';
 import { type Context, controllerOf, type KubeObject, resources } from '../kube/mod.ts';
@@ -19,7 +19,7 @@ import { hasTieredObjects, keptObjectsEvents, whyObjectsStay } from './tiering/o
 const { name } = finalizers.drain;
 const finalizer = { resource: resources.brokerSets, name };
 
-/** Adds the finalizer to a set that has to be drained before it is deleted, or has a bucket. */
+/** Adds the finalizer if the set must be drained before it is deleted, or if it has a bucket. */
 export async function holdForDrain(
   object: LiveBrokerSet,
   brokerSet: BrokerSet,
@@ -37,7 +37,7 @@ export async function releaseFromDrain(object: KubeObject, context: Context): Pr
   await setFinalizer(context, object, { ...finalizer, present: false });
 }
 
-/** `brokerSet` is undefined when its spec is invalid: such a set cannot be drained. */
+/** Whether to skip the drain. If the spec is invalid, `brokerSet` is undefined and no drain is run. */
 export async function mayDeleteAtOnce(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,
@@ -48,7 +48,7 @@ export async function mayDeleteAtOnce(
   return !hasCluster(object, brokerSet, context) || (await losesBrokers(object, context));
 }
 
-/** Whether the brokers of a set that `mayDeleteAtOnce` still have tiered messages to delete. */
+/** Whether a set that is deleted without a drain must still wait for its tiered messages' deletion. */
 export async function awaitsDiscard(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,
@@ -69,7 +69,7 @@ export async function awaitsDiscard(
   return isDue && !brokerSet.spec.suspend && !(await losesBrokers(object, context));
 }
 
-/** Reports the tiered objects that stay when a set is deleted at once. */
+/** Reports the tiered objects that stay in the bucket when a set is deleted without a drain. */
 export function reportKeptObjects(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,
@@ -81,10 +81,10 @@ export function reportKeptObjects(
 }
 
 const AT_ONCE = { isDeleting: true, skipsDrain: true };
-/** After this time, a deletion waits only for groups that can delete their objects. */
+/** After this time, a deletion stops waiting for groups that cannot delete their tiered objects. */
 const DISCARD_MS = 10 * 60_000;
 
-/** Whether the set loses its pods, by deletion or by orphaning, whatever the operator does. */
+/** Whether Kubernetes deletes or orphans the set's pods, no matter what the operator does. */
 async function losesBrokers({ metadata }: LiveBrokerSet, context: Context): Promise<boolean> {
   if (metadata.finalizers?.some((one) => GARBAGE_COLLECTOR_FINALIZERS.includes(one)) === true) {
     return true;
@@ -98,7 +98,7 @@ async function losesBrokers({ metadata }: LiveBrokerSet, context: Context): Prom
 /** Finalizers of the garbage collector, for foreground deletion and `--cascade=orphan`. */
 const GARBAGE_COLLECTOR_FINALIZERS: readonly string[] = ['foregroundDeletion', 'orphan'];
 
-/** The set scaled to zero groups; claims are treated as `whenDeleted` says. */
+/** Returns the set scaled to zero groups. `whenDeleted` decides what happens to the claims. */
 export function withoutGroups(brokerSet: BrokerSet): BrokerSet {
   const { spec } = brokerSet;
   const { retention } = spec.storage;

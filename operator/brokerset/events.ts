@@ -1,4 +1,4 @@
-/** The events that only a broker set has, from the change between two statuses. Pure. */
+/** Derives the events that are specific to broker sets by comparing two statuses. Pure. */
 import type { BrokerSetStatus, GroupStatus } from '../../manifest/mod.ts';
 import type { Report } from '../workload/events.ts';
 import { isNew } from '../workload/unit.ts';
@@ -26,7 +26,7 @@ export function eventsOf(before: BrokerSetStatus | undefined, after: BrokerSetSt
   ];
 }
 
-/** Elections happen without the operator, which sees only their results. */
+/** Detects a new master by comparing statuses, because the operator takes no part in elections. */
 function findMasterChange(was: GroupStatus, group: GroupStatus): string | undefined {
   const { brokers = 0, master, masterEpoch = 0, members, name } = group;
   if (master === undefined || Math.max(brokers, members.length) < 2 || isNew({ was })) {
@@ -45,7 +45,7 @@ function hasHistory(status: BrokerSetStatus | undefined, group: string): boolean
 }
 
 function isStopped({ phase, groupStatus = [] }: BrokerSetStatus): boolean {
-  // Empty lists are not written.
+  // The API server drops empty lists.
   const hasPods = ({ members = [] }: Partial<GroupStatus>): boolean => members.length > 0;
   return phase === 'Suspended' && !groupStatus.some(hasPods);
 }

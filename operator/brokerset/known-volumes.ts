@@ -26,7 +26,7 @@ export function knownVolumes(
   const uids = claims.map(({ uid }) => uid);
   const [claim] = claims;
   if (claim === undefined) return { uids: known };
-  // One known claim is enough: the other brokers have copied the messages from its broker.
+  // One known claim is enough, because the other brokers have copied the messages from it.
   if (uids.some((uid) => known.includes(uid))) return { uids: withUnknown(uids, brokers, known) };
   if (known.length === 0) return { uids: holders.some(hasMessages) ? uids : [] };
   const seen = listedNames(written[annotations.lossSeen.name]);
@@ -35,7 +35,7 @@ export function knownVolumes(
   return { uids: known, loss: { reason: 'Emptied', message } };
 }
 
-/** While the controllers do not answer, a replica that had every message still counts. */
+/** Adds to `uids` the `known` claims of brokers whose in-sync state is currently unknown. */
 function withUnknown(
   uids: readonly string[],
   brokers: readonly ObservedBroker[],

@@ -1,7 +1,7 @@
 /**
- * Counts pods that disappeared without being deleted by the operator: how many in a row before one
- * settled, and how many of them their nodes evicted. Kubernetes replaces each such pod at once, but
- * a person has to know if it happens repeatedly. Pure.
+ * Counts pods that disappeared although the operator did not delete them: how many in a row before a
+ * pod stayed ready, and how many were evicted by their nodes. Kubernetes replaces these pods at once,
+ * but a person has to know if it happens repeatedly. Pure.
  */
 import {
   EVICTIONS_MAX,
@@ -18,15 +18,14 @@ export interface Losses {
   readonly podUid: string;
   readonly attempts: number;
   readonly sinceMs: number;
-  /** The newest evictions, of the last hour. */
+  /** The times of the latest evictions, within the last hour. */
   readonly evictionsMs: readonly number[];
-  /** The node's eviction message. */
   readonly message: string | undefined;
 }
 
 const EVICTIONS_WITHIN_MS = 3_600_000;
 
-/** By group. A group has no entry once its pod has settled and its evictions are long ago. */
+/** The pod losses by group. An entry ends when the pod has settled and no eviction is recent. */
 export function lossesOf({ brokerSet, groups, nowMs }: Observed): ReadonlyMap<string, Losses> {
   const { suspend, update } = brokerSet.spec;
   const settleMs = parseDurationMs(update.settle);
@@ -41,7 +40,7 @@ export function lossesOf({ brokerSet, groups, nowMs }: Observed): ReadonlyMap<st
   return losses;
 }
 
-/** The pods that are evicted again and again, unless the newest has settled. */
+/** Finds pods that are evicted repeatedly. Skips a group whose newest pod has settled. */
 export function evictionsOf(
   losses: ReadonlyMap<string, Losses>,
   { groups }: Pick<Observed, 'groups'>,
@@ -106,7 +105,7 @@ export interface LostPodFacts {
   readonly was: GroupStatus | undefined;
 }
 
-/** A pod of the last status that is gone, if the operator did not delete it. */
+/** Finds a pod that the last status lists, that is gone, and that the operator did not delete. */
 export function lostPodUid({ brokers, was }: LostPodFacts): string | undefined {
   // The API server drops empty lists.
   const members: readonly MemberStatus[] = was?.members ?? [];
@@ -124,7 +123,6 @@ function isSettled({ brokers }: ObservedGroup, nowMs: number, settleMs: number):
     .every(({ pod }) => pod?.isReady === true && nowMs - pod.readinessSinceMs >= settleMs);
 }
 
-/** The losses in the format of the status. */
 export function showLosses({
   podUid,
   attempts,

@@ -1,6 +1,6 @@
 /**
- * A Service that selects only the master's pod must be updated after each election. If a reconcile has
- * not applied the Service, as when the set is paused, it is reset to select all brokers.
+ * A Service that selects only the master's pod must be updated after each election. If a reconcile does
+ * not apply the Service (e.g. the set is paused), the Service is reset to select all brokers.
  */
 import { POD_NAME_LABEL } from '../../manifest/mod.ts';
 import { type Context, type KubeObject, resources } from '../kube/mod.ts';

@@ -1,6 +1,4 @@
-/**
- * Planned changes of master: before its pod is replaced, and to spread masters over nodes. Pure.
- */
+/** Plans hand-overs: before a master's pod is replaced, and to spread masters over nodes. Pure. */
 import { BROKER_PORT, parseDurationMs, requireBytes } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import { type Stall, timeText } from '../kube/mod.ts';
@@ -9,7 +7,6 @@ import type { RollPlan } from '../workload/rolling-update/plan.ts';
 import { isServing } from '../workload/unit.ts';
 import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
 
-/** The master lets another broker take its place. */
 export interface HandOver {
   readonly kind: 'HandOver';
   readonly group: string;
@@ -39,7 +36,7 @@ function replicasInSync({ brokers }: ObservedGroup): ObservedBroker[] {
   return brokers.filter(({ membership }) => membership?.isInSync === true && !membership.isLeader);
 }
 
-/** Senders wait while the successor copies what it lacks. */
+/** Whether the broker's lag is small enough. In a hand-over, senders wait while it catches up. */
 function isCaughtUp(
   { facts }: ObservedBroker,
   group: ObservedGroup,
@@ -49,7 +46,7 @@ function isCaughtUp(
   return group.facts.offsetMax - facts.offsetMax <= requireBytes(spec.update.handover.maxLagBytes);
 }
 
-/** If `broker` is a master, the gates that its pod waits for before it is replaced. */
+/** The gates that must pass before a master's pod is replaced. Empty for other brokers. */
 export function successorGates(
   broker: ObservedBroker,
   group: ObservedGroup,
@@ -66,12 +63,12 @@ export function successorGates(
 export interface RollHandOver {
   readonly group: string;
   readonly sinceMs: number;
-  /** Takes the place of the deletion of the pod; absent while no replica has caught up. */
+  /** The hand-over to do instead of deleting the pod; undefined until a replica has caught up. */
   readonly action: HandOver | undefined;
   readonly stall: Stall | undefined;
 }
 
-/** Present if the next step of the rolling update is a hand-over. */
+/** Returns undefined unless the next step of the rolling update is a hand-over. */
 export function planRollHandOver(roll: RollPlan, observed: Observed): RollHandOver | undefined {
   const { enabled, timeout } = observed.brokerSet.spec.update.handover;
   const group = observed.groups.find((one) => roll.next && masterOf(one)?.name === roll.next);
@@ -90,18 +87,18 @@ export function planRollHandOver(roll: RollPlan, observed: Observed): RollHandOv
   };
 }
 
-/** The volume of a master is never deleted, because with `Async` its replicas may lack messages. */
+/** A master always hands over before its volume is deleted: with `Async`, replicas may lag. */
 function isHandOverDue({ action, gates }: RollPlan, isEnabled: boolean): boolean {
   if (action === undefined) return gates.length === 1 && gates[0]?.gate === 'SuccessorCaughtUp';
   return action.reason === 'Outdated' && (isEnabled || action.claim !== undefined);
 }
 
-/** A group moves at most once in this many times `update.settle`, even if its master has moved back. */
+/** Minimum time between two balancing hand-overs of a group, as a multiple of `update.settle`. */
 const REST_IN_SETTLES = 10;
 
 /**
- * One hand-over that brings a master into the preferred zone, or from a node with many masters to one
- * with at least two fewer. Each such step improves the set, so the steps end.
+ * Plans one hand-over that moves a master into the preferred zone, or to a node that has at least two
+ * masters fewer. Each hand-over improves the balance, so the process ends.
  */
 export function planBalance(observed: Observed): HandOver | undefined {
   const { balance, preferredZone } = observed.brokerSet.spec.masters;
@@ -125,7 +122,7 @@ export function planBalance(observed: Observed): HandOver | undefined {
   return undefined;
 }
 
-/** A replica never reports that it is writable, so the use of its disk decides. */
+/** Judges by disk usage, because a replica never reports that it is writable. */
 function hasRoom({ facts }: ObservedBroker, { brokerSet: { spec } }: Observed): boolean {
   return 100 * (facts?.diskUsed ?? 0) < spec.diskWatermarks.forceCleanAt;
 }

@@ -130,7 +130,6 @@ function indexesOf({ object, brokerSet, context: { caches } }: QueriedSet): numb
   return [...new Set([...activeGroups(brokerSet.spec), ...named])].sort((a, b) => a - b);
 }
 
-/** The brokers of a group, each with its claims. */
 function withClaims(group: Parameters<typeof brokersOf>[0], isNew: boolean, queried: QueriedSet) {
   const { brokerSet, context } = queried;
   const { namespace } = brokerSet.metadata;
@@ -146,7 +145,7 @@ function withClaims(group: Parameters<typeof brokersOf>[0], isNew: boolean, quer
   );
 }
 
-/** The objects of a group; its brokers are queried later. */
+/** Observes the Kubernetes objects of a group. The group's brokers are queried later. */
 async function observeObjects(index: number, queried: QueriedSet) {
   const { object, brokerSet, context } = queried;
   const { caches } = context;
@@ -155,7 +154,7 @@ async function observeObjects(index: number, queried: QueriedSet) {
   const isWanted = activeGroups(brokerSet.spec).includes(index);
   const file = caches.of<LiveConfigMap>(resources.configMaps).find(key);
   const cached = caches.of<LiveStatefulSet>(resources.statefulSets).find(key);
-  // Before the first creation, the API server is asked for objects that no cache has yet.
+  // Before creating a group, ask the API server, because the cache may not have the objects yet.
   const isNew = isWanted && cached === undefined;
   const live = isNew
     ? await context.client.find<LiveStatefulSet>(resources.statefulSets, key)
@@ -188,8 +187,8 @@ async function observeObjects(index: number, queried: QueriedSet) {
 }
 
 /**
- * Wanted brokers by ordinal, then others whose pods still exist. Labels are not enough to find a
- * pod, because other pods may have the same labels: only the StatefulSet makes pods of these names.
+ * Lists the wanted brokers by ordinal, then unwanted brokers whose pods still exist. Pods are found by
+ * name: other pods may have the same labels, but only the StatefulSet creates these names.
  */
 function brokersOf(
   { name: group, isWanted, set, was }: Pick<GroupObjects, 'name' | 'isWanted' | 'set' | 'was'>,
@@ -230,7 +229,7 @@ function brokersOf(
     });
 }
 
-/** Why a node evicted a pod that the last status names, if one did. */
+/** If a node evicted a pod that the last status lists, returns the node's reason. */
 async function evictionOf(
   group: LostPodFacts,
   { brokerSet, context }: QueriedSet,

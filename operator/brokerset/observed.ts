@@ -31,7 +31,7 @@ export interface Routes {
   readonly leading: number;
 }
 
-/** A broker of a group. It has the name of its pod. */
+/** A broker of a group. The broker has the same name as its pod. */
 export interface ObservedBroker extends ObservedUnit {
   readonly group: string;
   /** 0 if the broker says that it is the master. */
@@ -40,68 +40,66 @@ export interface ObservedBroker extends ObservedUnit {
   readonly replica: Replica | undefined;
   /** What the broker says about its store; undefined: no answer. */
   readonly facts: BrokerFacts | undefined;
-  /** Present only if the broker says that it is the elected broker of one of two sites. */
+  /** Present only if there are two sites, and the broker reports that it is elected at this site. */
   readonly site?: BrokerSite | undefined;
-  /** The number of kept messages that the other site lacked at a promotion; absent if unknown. */
+  /** Number of stored messages that the other site lacked when it was promoted; absent if unknown. */
   readonly lostMessages?: number;
 }
 
 /**
- * A broker group that is wanted or has any objects. Clients see its master, so its pod, answers and
- * settings are those of the master; its claims are those of all brokers.
+ * A broker group that is wanted or has any objects. The group's pod, answers and settings are taken
+ * from its master, because clients see the master. The claims come from all brokers.
  */
 export interface ObservedGroup extends ObservedUnit {
   readonly index: number;
-  /** By ordinal. */
+  /** Sorted by ordinal. */
   readonly brokers: readonly ObservedBroker[];
   /** What the controllers know of the group; undefined if they do not answer or do not know it. */
   readonly replicas: ReplicaSet | undefined;
   /** What a forced election would do; queried only while the group has no master. */
   readonly preview?: ElectionPreview | undefined;
-  /** What its master says about its store. */
+  /** What the group's master reports about its store. */
   readonly facts: BrokerFacts | undefined;
   /** The group's current `broker.conf`. */
   readonly file: Properties | undefined;
-  /**
-   * Why the node evicted a pod that the last status names; looked up only when that pod is gone.
-   */
+  /** Why a node evicted a pod that the last status lists. Looked up only after the pod is gone. */
   readonly eviction: string | undefined;
   readonly routes: Routes;
   /** Queried only while the set scales. */
   readonly topics: readonly TopicSettings[] | undefined;
   readonly inventory: Inventory | undefined;
-  /** Queried only for the next group to leave, returning groups, and histories due for a check. */
+  /** Queried only if the group is next to leave, is returning, or its history is due for a check. */
   readonly contents: readonly TopicContents[] | undefined;
-  /** Queried only for a group that returns. */
+  /** Queried only for a returning group. */
   readonly leftoverUsers?: readonly string[] | undefined;
   readonly was: GroupStatus | undefined;
-  /** Only with `backup` or `restore`. */
+  /** Present only if the spec has `backup` or `restore`. */
   readonly bucket?: GroupBucket;
-  /** With a second site. The elected broker of a standby counts as its master. */
+  /** Present only if there is a second site. At a standby, the elected broker counts as master. */
   readonly site?: BrokerSite | undefined;
   /** The settings of the elected broker at the other site; queried at a standby, or during a removal. */
   readonly peerSettings?: Settings | undefined;
-  /** The lost messages of that elected broker; queried only while the group leaves. */
+  /** `lostMessages` of the other site's elected broker; queried only while the group is leaving. */
   readonly peerLostMessages?: number;
-  /** What a broker of the group at the other site says; queried only while no master is here. */
+  /** The report of this group's broker at the other site; queried only if this site has no master. */
   readonly peerSite?: BrokerSite;
 }
 
 export interface ObservedSite {
   /** Whether the other site decides which groups there are. */
   readonly isFollowing: boolean;
-  /** This site was the primary, and no broker confirms that it still is. */
+  /** Whether this site was the primary, but no broker confirms that it still is. */
   readonly isInDoubt: boolean;
   readonly followed: BrokerSetStatus['followed'];
   /** The group indexes that the spec itself asks for, separated by commas. */
   readonly written: string;
-  /** The indexes of groups that only the primary has. Only a RocketMQCluster finds them. */
+  /** Indexes of the groups that only the primary has. Known only if there is a RocketMQCluster. */
   readonly newIndexes: readonly number[] | undefined;
   /** The groups that the other site lists; none while it does not answer. */
   readonly peerGroups: readonly string[];
 }
 
-/** A group of another set of the same cluster, which clients may have used. */
+/** A broker group that belongs to another set of the cluster, and that clients may have used. */
 export interface OtherGroup {
   readonly set: string;
   readonly name: string;
@@ -139,7 +137,7 @@ export interface Observed {
   readonly site?: ObservedSite | undefined;
   /** The groups that the set took over from a second site that has since been removed. */
   readonly inherited?: BrokerSetStatus['followed'];
-  /** By index. */
+  /** Sorted by index. */
   readonly groups: readonly ObservedGroup[];
   /** Queried only while the set scales. */
   readonly otherGroups: readonly OtherGroup[];
@@ -160,7 +158,7 @@ type FieldsOfBrokers =
   | 'replicas'
   | 'settings';
 
-/** The group as clients see it. Without a master it counts as silent, even if its brokers answer. */
+/** Builds the group as clients see it. If it has no master, the group counts as not answering. */
 export function groupOf(
   objects: GroupObjects,
   brokers: readonly ObservedBroker[],
@@ -196,14 +194,14 @@ export function servesHistory({ isWanted, was }: Omit<GroupState, 'set'>): boole
   return !isWanted && was?.drain?.step === 'History';
 }
 
-/** Whether the group's pods are repaired and get new templates. Most steps of a removal need neither. */
+/** Whether the group's pods are repaired and updated. This is skipped in most steps of a removal. */
 export function isLookedAfter({ isWanted, was }: Omit<GroupState, 'set'>): boolean {
   return isWanted || ['TimedOut', 'History', 'Discarding'].includes(was?.drain?.step ?? '');
 }
 
 /**
- * The number of brokers of a group that only serves its history; 0 if no history is kept. The open log
- * file, the offsets and the catalog exist only on volumes, so a single broker needs backups.
+ * The number of brokers of a group that only serves its history; 0 if no history is kept. One broker is
+ * enough only if there are backups, because the open log file, offsets and catalog are not tiered.
  */
 export function historyReplicas(spec: ReplicaSpec): number {
   const { backup, replicas, tiering } = spec;
@@ -231,8 +229,8 @@ export function hasObjects({
 }
 
 /**
- * Whether the group keeps running without the spec's controllers until they have a leader. A broker
- * with controllers takes no messages before a controller has answered.
+ * Whether the group keeps running without controllers until the spec's controllers have a leader. A
+ * broker that is configured with controllers refuses messages until a controller has answered.
  */
 export function waitsForLeader(
   { file }: ObservedGroup,
@@ -248,8 +246,8 @@ export function isUnrouted({ routes: { asked, answered, leading } }: ObservedGro
 }
 
 /**
- * Whether an answering name server lacks a route to the group. A new group also needs at least one
- * name server with a route.
+ * Whether a name server that answered has no route to the group. For a new group, also true if no name
+ * server has a route.
  */
 export function isMissingRoutes(group: ObservedGroup): boolean {
   const { answered, leading } = group.routes;

@@ -15,7 +15,7 @@ export interface LiveBrokerSet extends KubeObject {
   readonly status?: BrokerSetStatus;
 }
 
-/** Includes sets that are being deleted. */
+/** The result includes sets that are being deleted. */
 export function otherSetsOf(
   { metadata: { uid, namespace } }: LiveBrokerSet,
   brokerSet: BrokerSet,

@@ -1,10 +1,10 @@
 /**
- * The next steps from the observed broker set to the one that its spec describes. Only broker
- * sets scale by groups; everything else is planned as for every kind of workload. Pure.
+ * Plans the next steps from the observed broker set towards its spec. Scaling by groups is specific to
+ * broker sets. Everything else is planned as for any other workload. Pure.
  *
- * Invariants: at most one disruptive action; none while changes are paused; every wanted group
- * keeps its pod unless that action deletes it; a step that waits has a gate or a reason in the
- * status.
+ * Invariants: a plan has at most one disruptive action, and none while changes are paused. Every wanted
+ * group keeps its pod unless that action deletes the pod. If a step waits, the status shows a gate or a
+ * reason.
  */
 
 import {
@@ -75,7 +75,7 @@ export interface Plan extends WorkloadPlan<QuietAction, DisruptiveAction> {
   /** A problem with a master that only a person can solve. */
   readonly stall: Stall | undefined;
   readonly losses: ReadonlyMap<string, Losses>;
-  /** By group. */
+  /** By group name. */
   readonly knownVolumes: ReadonlyMap<string, KnownVolumes>;
 }
 
@@ -162,7 +162,7 @@ function planBrokers(observed: Observed, scaling: ScalingPlan, replicas: Replica
   );
 }
 
-/** An approved election comes first, and masters move only when nothing else is to be done. */
+/** An approved election has priority. Masters are balanced only if there is nothing else to do. */
 function planDisruption(
   observed: Observed,
   units: UnitPlan,
@@ -222,7 +222,7 @@ export function workloadOf({ brokerSet, groups, ...observed }: Observed): Worklo
   };
 }
 
-/** Leaves out the brokers that join later. */
+/** The brokers that the group should have now, without those that join later. */
 function expectedBrokers(
   { name, brokers }: ObservedGroup,
   { pods }: ReplicaPlan,
@@ -235,7 +235,7 @@ function expectedBrokers(
 export function isRisky({ brokerSet: { spec }, groups }: Observed): boolean {
   return groups.some(({ brokers, isWanted, set }) => {
     const present = brokers.filter(({ pod }) => pod !== undefined).length;
-    // A pod that is missing is waited for.
+    // Missing pods count too, because a rolling update waits until they are back.
     return isWanted && Math.max(present, set?.replicas ?? 0) - 1 < inSyncReplicas(spec);
   });
 }
@@ -284,7 +284,7 @@ function shapeOf(
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
   const { whenScaled } = spec.storage.retention;
   const groupSpec = specOf(group, spec);
-  // A group that is being removed keeps its number of brokers: no check would make a change safe.
+  // A group that is being removed keeps its broker count, because a change cannot be checked safely.
   const pods = replicas.pods.get(name) ?? brokerCount(group) ?? spec.replicas;
   return {
     index,

@@ -49,10 +49,10 @@ import { FOLLOW_SITE } from './site.ts';
 import { statusOf } from './status.ts';
 import { findTieringHold } from './tiering/guard.ts';
 
-/** How often to check whether a group that cannot be removed yet has been read. */
+/** How often to check whether consumers have read a group whose removal is blocked. */
 const BLOCKED_MS = 10_000;
 
-/** `images`: the repository of images that no manifest names. */
+/** `images` is the image repository to use if a manifest names no image. */
 export function brokerSetReconciler(keys: KeyTable, images = 'gantry'): Reconciler<LiveBrokerSet> {
   return {
     name: 'brokerset',
@@ -82,7 +82,7 @@ interface Referring extends KubeObject {
   readonly spec?: Partial<Record<Servers, { readonly ref?: { readonly name?: string } }>>;
 }
 
-/** The addresses of these servers are in the files of brokers. */
+/** Watches name servers or controllers, because `broker.conf` contains their addresses. */
 function followReferred(servers: Servers): Follow {
   return {
     resource: resources[servers],
@@ -156,7 +156,7 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
   reportMore: ({ object, context }, status) => {
     for (const event of eventsOf(object.status, status)) report(context, object, event);
   },
-  // The Service must follow elections, and an election may change no object that is watched.
+  // Poll, because the Service must follow elections, and an election may change no watched object.
   pollMs: ({ spec }) => (spec.advertise.target === 'Master' ? BUSY_MS : undefined),
   requeueAfterMs: ({ scaling: { blocked, waiting } }) => {
     if (blocked !== undefined) return BLOCKED_MS;

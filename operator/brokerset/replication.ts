@@ -2,7 +2,7 @@
 import type { Replica, ReplicaSet } from '../admin/mod.ts';
 import type { ObservedBroker, ObservedGroup } from './observed.ts';
 
-/** Adds to each broker what the controllers know of it. */
+/** Adds the controllers' information to each broker. */
 export function withReplicas(
   brokers: readonly ObservedBroker[],
   known: ReplicaSet | undefined,
@@ -17,8 +17,8 @@ export function withReplicas(
 }
 
 /**
- * Each broker reports whether it is the master. An isolated broker may still claim that after
- * another one was elected, so the controllers have to agree, if they answer.
+ * Finds the broker that reports being the master. If the controllers answer, they must agree, because
+ * an isolated broker may still claim to be master after another broker was elected.
  */
 function findMaster(
   brokers: readonly ObservedBroker[],
@@ -33,7 +33,7 @@ function findMaster(
 
 const MASTER_ID = 0;
 
-/** A broker with a new volume gets a new id, while its former id still has the same address. */
+/** One address may have several ids, because a broker gets a new id with each new volume. */
 function replicaOf(
   { name, pod }: ObservedBroker,
   known: ReplicaSet | undefined,

@@ -1,6 +1,6 @@
 /**
- * Brokers are replaced after their controllers. While controllers elect a leader, a master can
- * neither drop a stopped replica nor count one that has joined, so it would refuse messages.
+ * Brokers are replaced after their controllers. While the controllers elect a leader, a master cannot
+ * change its SyncStateSet. If a replica stopped or joined then, the master would refuse messages.
  */
 import type { BrokerSet, ControllerStatus } from '../../manifest/mod.ts';
 import { type Caches, type KubeObject, resources } from '../kube/mod.ts';
@@ -9,7 +9,7 @@ interface LiveController extends KubeObject {
   readonly status?: ControllerStatus;
 }
 
-/** Brokers do not wait for a rolling update that is paused or has failed. */
+/** False if the controllers' rolling update is paused or has failed, so that brokers do not wait. */
 export function areControllersRolling({ metadata, spec }: BrokerSet, caches: Caches): boolean {
   const name = spec.controllers?.ref?.name;
   if (name === undefined) return false;

@@ -1,4 +1,4 @@
-/** What a broker set with a second site observes, and the options that its groups get. */
+/** Observes the second site of a broker set, and computes the site options of the set's groups. */
 import {
   activeGroups,
   type BrokerSetSpec,
@@ -45,7 +45,7 @@ export async function queryPeer(
   return { ...group, peerSettings: settings, peerLostMessages: lostAt(peer) };
 }
 
-/** Asks the other site directly, because without an elected broker no broker here does so. */
+/** Queries the other site directly. Local brokers contact it only if one of them is elected. */
 export async function queryPeerSite(
   group: ObservedGroup,
   { brokerSet, context: { access, signal } }: QueriedSet,
@@ -58,7 +58,7 @@ export async function queryPeerSite(
   return brokerName === group.name && siteName === other.name ? { ...group, peerSite } : group;
 }
 
-/** Takes the role from the brokers; without brokers from the cluster, and only then from the spec. */
+/** Takes the site's role from the brokers, or else from the cluster, or else from the spec. */
 export function observeSite(
   groups: readonly ObservedGroup[],
   { object, brokerSet, context }: QueriedSet,
@@ -90,7 +90,7 @@ export function inheritedGroups({ object, brokerSet }: QueriedSet): Observed['in
     : undefined;
 }
 
-/** A new group begins in the current role of its site. A group that ran without a site is a primary. */
+/** A new group starts in its site's current role. A group that ran without a site becomes primary. */
 export function siteProperties(
   { file, name }: ObservedGroup,
   { site }: Observed,
@@ -115,7 +115,7 @@ export function acceptedBy(
   return rest;
 }
 
-/** The last known role does not count: the site may have been down since. */
+/** Whether the site's role is uncertain. The last known role may have changed during an outage. */
 function isInDoubt(groups: readonly ObservedGroup[], cluster: SiteStatus | undefined): boolean {
   const own = groups.filter((one) => hasObjects(one) && !isUnopened(one) && !hasNeverRun(one));
   const others = (cluster?.groups ?? []).filter(

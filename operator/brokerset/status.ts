@@ -43,7 +43,7 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
   };
 }
 
-/** The size limit of the status field; a very large set does not show all its masters. */
+/** Maximum length of the status field that lists the masters. A very large set shows only some. */
 const MASTERS_CHARACTERS_MAX = 8192;
 
 function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): GroupStatus {
@@ -133,7 +133,7 @@ function masterOf(master: ObservedBroker): NonNullable<GroupStatus['master']> {
   return { pod: master.name, ...(brokerId !== undefined && { brokerId }) };
 }
 
-/** With controllers, the broker's permanent id. Without them, every master has the id 0. */
+/** The broker's permanent id if there are controllers. Otherwise every master has the id 0. */
 function idOf({ brokerId, replica }: ObservedBroker): number | undefined {
   return replica?.id ?? brokerId;
 }

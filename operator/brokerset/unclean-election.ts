@@ -1,7 +1,8 @@
 /**
- * A group whose controllers elect nobody, or keep its master from taking messages, because no running
- * broker surely has every acknowledged message. The status says what is at stake; only a person may accept a loss. A standby with empty
- * disks loses nothing while its primary has the log, and so needs no person. Pure.
+ * Handles a group in which no running broker is known to have every acknowledged message. The
+ * controllers then elect nobody, or keep the master from accepting messages. The status shows what
+ * could be lost, and only a person may accept the loss. A standby with empty disks needs no approval,
+ * because it loses nothing while its primary has the log. Pure.
  */
 import { type ElectionPreview, generationOf } from '../admin/mod.ts';
 import { type Stall, timeText } from '../kube/mod.ts';
@@ -25,10 +26,10 @@ export interface ElectionPlan {
 
 /** Controllers wait up to ten seconds for more brokers before they choose among those that run. */
 const ALL_RUNNING_MS = 15_000;
-/** A pod or node that restarts is back within this time. */
+/** A restarting pod or node is expected to be back within this time. */
 const SOME_DOWN_MS = 60_000;
 
-/** Since when the controllers let no master serve. The last note stays while they do not answer. */
+/** Since when the group has no serving master. Keeps the last value if controllers do not answer. */
 export function noMasterSince(group: ObservedGroup, observed: Observed): string | undefined {
   const { replicas, was } = group;
   if (observed.brokerSet.spec.suspend || isNew(group)) return undefined;
@@ -70,9 +71,9 @@ export function planElections(observed: Observed): ElectionPlan {
 }
 
 /**
- * Whether all brokers of a standby run with empty stores, and the primary serves at least what they
- * had. The controllers' generation must be above the primary's: only then the elected broker cannot
- * take messages, even if the link fails now (ADR 65).
+ * Whether all brokers of a standby run with empty stores, and the primary has at least their former
+ * data. The controllers' generation must also be above the primary's. Only then is the elected broker
+ * unable to accept messages, even if the link fails now (ADR 65).
  */
 function canCopyAgain(group: ObservedGroup, preview: ElectionPreview, observed: Observed): boolean {
   const { own: primary } = group.peerSite ?? {};

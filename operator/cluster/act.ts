@@ -62,7 +62,7 @@ function namesOf(action: ClusterAction): string[] {
   return action.kind === 'Apply' ? [childName(action.child)] : [];
 }
 
-/** Whether the status of a component has become outdated. */
+/** Carries out one action. Returns whether the action made a component's status outdated. */
 async function actOne(
   cluster: KubeObject,
   action: ClusterAction,
@@ -93,7 +93,7 @@ async function actOne(
       const key = keyIn(cluster, action.child);
       await context.client.remove(resourceOf(action.child), key, { uid });
       report(context, cluster, 'Deleting', `Removes ${shownChild(action.child)}`);
-      // A Proxy is gone at once, and its problems with it. A broker set is drained first.
+      // A Proxy and its problems disappear at once. A broker set stays until it is drained.
       return action.child.kind === 'Proxy';
     }
   }
@@ -124,7 +124,7 @@ async function annotate(
   await client.patch(resourceOf(child), keyIn(cluster, child), patch, { uid: child.uid });
 }
 
-/** Manifests of components are made by the operator, so they are complete. */
+/** The cast is safe, because the operator itself builds the complete manifests of components. */
 function desired({ kind, manifest }: Child): Desired {
   return { ...manifest, apiVersion: resourceByKind[kind].apiVersion } as unknown as Desired;
 }

@@ -1,4 +1,4 @@
-/** Keeps the certificate of a cluster's servers current, and publishes its authorities. */
+/** Keeps the certificate of a cluster's servers current, and publishes the CA certificates. */
 
 import {
   annotations,
@@ -129,7 +129,7 @@ async function askCertManager(securing: Securing): Promise<Offer> {
     metadata: clusterMetadata(metadata, secretName),
     spec: {
       secretName,
-      // By default Vault wants a common name, and one that is a host name.
+      // By default, Vault requires a common name that is a host name.
       commonName: dnsNames?.find((name) => name.length <= COMMON_NAME_LENGTH_MAX),
       dnsNames,
       ...(ipAddresses && { ipAddresses }),
@@ -146,7 +146,7 @@ async function askCertManager(securing: Securing): Promise<Offer> {
   return { ...offer, ...issuance };
 }
 
-/** A running set may have more groups than the cluster says, as after `kubectl scale`. */
+/** Includes the groups of running sets, which may exceed the cluster's spec after `kubectl scale`. */
 function namesOf({ cluster, children }: Securing): string[] {
   const wanted = childrenOf(cluster)
     .filter(({ kind }) => kind === 'BrokerSet')

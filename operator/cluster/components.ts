@@ -15,7 +15,7 @@ import { backupsOfComponent, type SetBackups } from '../backup/summary.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { RenderedBy } from '../workload/rendered-by.ts';
 
-/** The fields as the API server has them: an older CRD adds no defaults. */
+/** The security fields as stored in the API server. If the CRD is older, defaults may be missing. */
 export interface GivenSecurity {
   readonly tls?: RocketMQCluster['spec']['tls'];
   readonly brokerTls?: SecuritySpec['brokerTls'];
@@ -62,7 +62,7 @@ export interface LiveChild {
   readonly release: Release;
   /** Whether the component is ready with its current spec. */
   readonly isReady: boolean;
-  /** Ready, with no work left on its pods and all of one version: the next component may begin. */
+  /** Whether the component is ready, idle, and runs one version. The next component may then begin. */
   readonly isSettled: boolean;
   readonly phase: Phase | undefined;
   /** Why the component is not ready. */
@@ -73,10 +73,9 @@ export interface LiveChild {
   readonly problems: readonly string[];
   /** Why the component would not survive the loss of a node or zone. */
   readonly risks: readonly string[];
-  /** The work that is under way in the component. */
   readonly work: Work | undefined;
   readonly version: string | undefined;
-  /** The number in its spec that `kubectl scale` changes. */
+  /** The number in the component's spec that `kubectl scale` changes. */
   readonly scale?: number | undefined;
   readonly volumeFloor?: string | undefined;
   readonly groups: number;
@@ -123,7 +122,9 @@ export function liveChild(component: LiveComponent): LiveChild {
   };
 }
 
-/** A Gateway may never answer. Waiting for one must neither keep a cluster open nor delay an upgrade. */
+/**
+ * Waiting for a Gateway does not count. It may never answer, and must not delay security or upgrades.
+ */
 function concernsPods(work: Work | undefined): boolean {
   return work !== undefined && work.reason !== 'Exposing';
 }
@@ -155,7 +156,7 @@ type ReportedState = Pick<
   'isReady' | 'reason' | 'message' | 'stalled' | 'problems' | 'work'
 >;
 
-/** Conditions of an older generation do not count. */
+/** Ignores a status that describes an older generation of the spec. */
 function reportedState({ metadata, status = {} }: LiveComponent): ReportedState {
   if (status.observedGeneration !== metadata.generation) {
     return notYetObserved('it has not processed its newest spec');
@@ -217,7 +218,7 @@ function problemsOf(conditions: readonly Condition[]): string[] {
 
 const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies ConditionType[];
 
-/** The last reported risks also count for a newer spec, because a new spec moves no pod at once. */
+/** Also uses the risks reported for an older spec, because a new spec moves no pod at once. */
 function risksOf({ status }: LiveComponent): string[] {
   return (status?.conditions ?? [])
     .filter(({ type, status: is }) => SAFE.includes(type) && is !== 'True')
@@ -238,7 +239,7 @@ export function notYetObserved(message: string): ReportedState {
   return { isReady: false, reason: 'NotReady', message, stalled: undefined, problems: [], work };
 }
 
-/** The work under way: a component may be ready meanwhile, as during a rolling update. */
+/** The component's work in progress. A ready component may have some, such as a rolling update. */
 function workOf(conditions: readonly Condition[]): Work | undefined {
   const said = conditions.find(({ type, status }) => type === 'Reconciling' && status === 'True');
   if (said === undefined) return undefined;

@@ -1,8 +1,8 @@
 /**
  * Decides which parts of a cluster get a Service for outside clients now. Pure.
  *
- * Invariant: unless the spec allows it, no Service leads to a broker that serves strangers. The
- * specs of the sets and the state of their pods count, not what the cluster wants them to be.
+ * Invariant: unless the spec allows it, no Service leads to a broker that accepts unauthenticated
+ * clients. This is judged by the sets' actual specs and pods, not by the cluster's spec.
  */
 import {
   activeGroups,
@@ -16,7 +16,7 @@ import {
 } from '../../manifest/mod.ts';
 import type { Condition, KubeObject } from '../kube/mod.ts';
 
-/** A broker set as the API server has it: an older CRD adds no defaults. */
+/** A broker set as stored in the API server. If the CRD is older, defaults may be missing. */
 export interface LiveSet extends KubeObject {
   readonly spec: Partial<BrokerSetSpec>;
   readonly status?: {

@@ -91,7 +91,7 @@ export async function expose(
   };
 }
 
-/** A load balancer may outlive the request to delete it, so a closed cluster keeps `auth` until then. */
+/** Keeps `auth` on until the load balancers are gone. They may outlive the request to delete them. */
 function keepingAuth(cluster: RocketMQCluster, sets: readonly LiveSet[]): RocketMQCluster {
   const { spec } = cluster;
   if (sets.length === 0 || !sets.every(refusesStrangers)) return cluster;
@@ -113,7 +113,7 @@ async function applyService(
   }
 }
 
-/** A load balancer counts only when it has an address, even if clients call it by another name. */
+/** Returns nothing until a load balancer has an address, even if clients use another host name. */
 function findAddress(
   service: LiveService | undefined,
   { type, host: template }: ExternalSpec,
@@ -149,7 +149,7 @@ function withAddresses(
     .filter(([name]) => name !== nameServers)
     .map(([name, address]) => ({ name, address: formatAddress(address) }))
     .toSorted((one, other) => (one.name < other.name ? -1 : 1));
-  // Certificates have no IPv6 addresses.
+  // IPv6 addresses are not put into certificates.
   const hosts = [...addresses.values()]
     .map(({ host }) => host)
     .filter((host) => !host.includes(':'));
@@ -167,7 +167,7 @@ function withAddresses(
 
 type SetTemplate = RocketMQCluster['spec']['brokerSets'][number];
 
-/** Brokers with another `advertise.mode` have the group port anyway. */
+/** Adds the group port in the mode `PodIP`. In other `advertise.mode`s, brokers already have it. */
 function withGroupPort(set: SetTemplate): SetTemplate {
   if (set.advertise?.mode !== 'PodIP') return set;
   return { ...set, config: { groupListenPort: String(GROUP_PORT), ...set.config } };

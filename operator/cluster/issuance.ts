@@ -1,6 +1,7 @@
 /**
- * Finds out why cert-manager does not issue a Certificate. `Ready` stays true while the last
- * certificate is valid. `Issuing` shows a refusal, and only the CertificateRequest shows a wait.
+ * Finds out why cert-manager does not issue a Certificate. The condition `Ready` stays true while the
+ * last certificate is valid. `Issuing` shows a refusal. Only the CertificateRequest shows a pending
+ * request.
  */
 import { type Context, KubeError, type KubeObject, keyOf, resources } from '../kube/mod.ts';
 import { type AddOnCondition, currentConditions, wordsOf } from '../workload/add-on-conditions.ts';
@@ -16,7 +17,7 @@ interface Issuance {
   readonly waiting?: string;
 }
 
-/** A renewal that is faster than this leaves the cluster ready. */
+/** The cluster stays ready if a renewal takes less than this time. */
 const ISSUING_MS_MAX = 600_000;
 
 export async function readIssuance(
@@ -27,7 +28,7 @@ export async function readIssuance(
   if (live === undefined) return {};
   const refused = findCondition(live, 'Issuing', 'False');
   if (refused !== undefined) return failed(key.name, wordsOf(refused));
-  // A new spec does not renew this condition while it is true.
+  // cert-manager does not update a true `Issuing` condition when the spec changes.
   const issuing = live.status?.conditions?.find(is('Issuing', 'True'));
   const sinceMs = Date.parse(issuing?.lastTransitionTime ?? '');
   if (issuing !== undefined && context.clock.wallMs() - sinceMs > ISSUING_MS_MAX) {
@@ -71,7 +72,7 @@ async function findRequest(certificate: Live, { client }: Context): Promise<Live
   try {
     return await client.find<Live>(resources.certificateRequests, { ...keyOf(certificate), name });
   } catch (error) {
-    // The Role of an earlier version lacks this right.
+    // The Role of an older operator version lacks this permission.
     if (error instanceof KubeError && error.status === 403) return undefined;
     throw error;
   }

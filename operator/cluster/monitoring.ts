@@ -30,7 +30,7 @@ interface MonitoringPlan {
   readonly wanted: readonly Desired[];
   /** Kinds of which no object should exist. */
   readonly unwanted: readonly Resource[];
-  /** Fields that need a kind which this Kubernetes does not have. */
+  /** Fields of the spec that need a kind that is not installed in this Kubernetes cluster. */
   readonly missing: readonly { readonly field: string; readonly kind: string }[];
 }
 
@@ -40,7 +40,7 @@ const addOns = [
   { field: 'prometheusRule', resource: resources.prometheusRules, render: prometheusRule },
 ] as const;
 
-/** Pure: `served` are the kinds of add-ons that this Kubernetes knows. */
+/** Pure. `served` lists the add-on kinds that are installed in this Kubernetes cluster. */
 function planMonitoring(
   cluster: RocketMQCluster,
   served: readonly Resource[],

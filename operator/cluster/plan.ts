@@ -23,7 +23,6 @@ export interface Observed {
   readonly isPaused: boolean;
   readonly isDeleting: boolean;
   readonly hasFinalizer: boolean;
-  /** Components that the cluster owns. */
   readonly children: readonly LiveChild[];
   /** Names, as `kind/name`, of components that have another owner. */
   readonly foreign: readonly string[];
@@ -44,7 +43,7 @@ export type ClusterAction =
       readonly upgradeTo: string | undefined;
     }
   | { readonly kind: 'GiveTurn'; readonly child: LiveChild }
-  /** Allows the set to be deleted at once, with its messages. */
+  /** Allows the set to be deleted without a drain. Its messages are lost. */
   | { readonly kind: 'SkipDrain'; readonly child: LiveChild }
   | { readonly kind: 'Remove'; readonly child: LiveChild };
 
@@ -57,9 +56,9 @@ export interface ClusterPlan {
   readonly actions: readonly ClusterAction[];
   /** `kind/name` of components that still have to be created or upgraded, in their order. */
   readonly waiting: readonly string[];
-  /** The component that the `waiting` ones wait for, with its message. */
+  /** The component that the `waiting` components wait for, and its status message. */
   readonly heldBy: string | undefined;
-  /** Unwanted sets that stay until another set serves. */
+  /** Unwanted broker sets that are kept until another set serves clients. */
   readonly kept: readonly string[];
   readonly stalled: Stalled | undefined;
 }
@@ -115,7 +114,7 @@ export function wantedChildren(cluster: RocketMQCluster, version: string): Child
             passed.map((name) => [name, metadata.annotations[name]] as const),
           ),
         },
-        // Always written: otherwise a new operator would upgrade all components at once.
+        // Always write the version. Otherwise a new operator would upgrade all components at once.
         spec: { version, ...spec, ...(child.kind !== 'Proxy' && storageOf(cluster, spec)) },
       },
     };
@@ -131,7 +130,9 @@ function specOf({ manifest }: Child): Spec {
   return manifest['spec'] as Spec;
 }
 
-/** With `deletionPolicy: Delete`, claims are deleted with their component unless its spec keeps them. */
+/**
+ * If `deletionPolicy` is `Delete`, a component's claims are deleted with it, unless its spec objects.
+ */
 function storageOf({ spec: { deletionPolicy } }: RocketMQCluster, spec: Spec): Spec {
   const storage = spec['storage'] as Spec | undefined;
   if (deletionPolicy !== 'Delete' || storage?.['ephemeral'] !== undefined) return {};
@@ -157,7 +158,7 @@ function planChildren(
 ): Pick<ClusterPlan, 'waiting' | 'heldBy'> & { readonly applies: ClusterAction[] } {
   const applies: ClusterAction[] = [];
   const waiting: string[] = [];
-  /** The first component that is not settled: all later ones wait for it. */
+  /** The first component that is not settled. All later components wait for it. */
   let heldBy: string | undefined;
   for (const child of wanted) {
     const name = childName(child);
@@ -215,7 +216,7 @@ function isSameRelease(one: Release, other: Release): boolean {
   return one.version === other.version && one.image === other.image;
 }
 
-/** `child` with the version that it already runs. */
+/** Returns `child` with the version and image that it already runs. */
 function withRelease(child: Child, release: Release): Child {
   const { version: _version, image: _image, ...rest } = specOf(child);
   const kept = Object.entries(release).filter(([, value]) => value !== undefined);
@@ -223,7 +224,7 @@ function withRelease(child: Child, release: Release): Child {
   return { ...child, manifest: { ...child.manifest, spec } };
 }
 
-/** A new version includes the new templates, so pods are not replaced twice. */
+/** Skips a component that is being upgraded, because the upgrade also brings the new templates. */
 function planTemplateRollout(
   { renewed }: Observed,
   applies: readonly ClusterAction[],
@@ -232,7 +233,7 @@ function planTemplateRollout(
   return renewed === undefined || isUpgrading ? [] : [{ kind: 'GiveTurn', child: renewed }];
 }
 
-/** Proxies hold no messages, so their removal waits for nothing. */
+/** Removes an unwanted Proxy at once, because proxies hold no messages. */
 function planProxyRemoval({ spec }: RocketMQCluster, live: readonly LiveChild[]): ClusterAction[] {
   if (spec.proxy !== undefined) return [];
   return live
@@ -284,7 +285,7 @@ function planTeardown({ hasFinalizer, children }: Observed): ClusterAction[] {
   return next.flatMap(removalWithoutDrain);
 }
 
-/** Deletes a set with its messages: no other set could take them. */
+/** Deletes a set together with its messages, because no other set could take them. */
 function removalWithoutDrain(child: LiveChild): ClusterAction[] {
   const skips = child.kind === 'BrokerSet' && !drainIsSkipped(child);
   return [

@@ -43,7 +43,7 @@ import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './up
 
 type Read = ReturnType<typeof readObject<'RocketMQCluster'>>;
 
-/** In the order in which they are created. */
+/** The kinds of components, in the order in which they are created. */
 const COMPONENTS = [
   resources.nameServers,
   resources.controllers,
@@ -54,7 +54,7 @@ const COMPONENTS = [
 interface Parts {
   readonly served: ServedKinds;
   readonly turns: TurnOptions;
-  /** The repository of images that no manifest names. */
+  /** The image repository to use if a manifest names no image. */
   readonly images: string;
 }
 
@@ -86,7 +86,7 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   const plan = planCluster(observed);
   const results = await act(object, plan.actions, context);
   reportUndoneScaling(object, observed, results, context);
-  // The object is gone with its last finalizer.
+  // Write no status: the object is deleted as soon as its last finalizer is removed.
   if (plan.actions.some(({ kind }) => kind === 'DropFinalizer')) return {};
   const { monitoring, dashboard } = await keepExtras(object, observed, parts, context);
   const site = await siteOf(object, read, seen, context);
@@ -116,7 +116,7 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   ]);
 }
 
-/** The last status stays while the spec is invalid. */
+/** Computes the site's status. Keeps the last status while the spec is invalid. */
 async function siteOf(
   object: LiveCluster,
   read: Read,
@@ -146,7 +146,7 @@ function nextReconcile(
   return stepMs < (outcome.requeueAfterMs ?? PERIOD_MS) ? { requeueAfterMs: stepMs } : outcome;
 }
 
-/** Keeps the external Services and the Secrets. Returns nothing while no change is allowed. */
+/** Reconciles the external Services and the Secrets. Returns nothing if changes are not allowed. */
 async function keepAccess(
   object: LiveCluster,
   { manifest: cluster, children, isPaused, isDeleting }: Observed,
@@ -158,7 +158,7 @@ async function keepAccess(
   return { exposure, security: await secure({ ...securing, externalPorts: exposure.podPorts }) };
 }
 
-/** Keeps monitoring and the dashboard, which no component waits for, unless no change is allowed. */
+/** Reconciles monitoring and the dashboard, if changes are allowed. No component waits for them. */
 async function keepExtras(
   object: LiveCluster,
   { manifest, isPaused, isDeleting, version }: Observed,
@@ -175,10 +175,10 @@ async function keepExtras(
   };
 }
 
-/** About how soon an object without work is reconciled again. */
+/** Approximate interval at which an idle cluster is reconciled. */
 const PERIOD_MS = 60_000;
 
-/** How soon a cluster that waits for its turn is reconciled again. */
+/** Interval at which a cluster is reconciled while it waits for its turn to be upgraded. */
 const WAITING_REQUEUE_MS = 5000;
 
 /** The version that the components may have now, and why a newer one has to wait. */
@@ -200,7 +200,7 @@ function turnOf(
   return { version: newest, wait, renewed: next && liveChild(next) };
 }
 
-/** The status of a component whose spec was just changed does not count any more. */
+/** Discards the status of a component whose spec was just changed. */
 function afterActions(child: LiveChild, { changed }: ActionResults): LiveChild {
   if (!changed.includes(shownChild(child))) return child;
   return { ...child, ...notYetObserved('it was just changed'), isSettled: false };
@@ -236,8 +236,8 @@ function observe(object: LiveCluster, read: Read, { caches, version }: Context):
 }
 
 /**
- * Brokers that have had controllers keep needing them, even when their groups are scaled back to
- * one broker.
+ * Keeps the controllers in the spec. Brokers that once had controllers still need them, even if their
+ * groups are scaled down to one broker.
  */
 function keepingControllers(cluster: RocketMQCluster): RocketMQCluster {
   const { spec } = cluster;
@@ -262,7 +262,7 @@ function reportUpgrade(object: LiveCluster, now: ClusterStatus, { events }: Cont
   events.record(object, { type: 'Normal', reason: 'Upgraded', action: 'Upgrade', message });
 }
 
-/** If the cluster's spec was applied before, somebody else has changed the component's size. */
+/** Reports that the operator reverts a component's size, which somebody had changed directly. */
 function reportUndoneScaling(
   object: LiveCluster,
   { manifest, children, version }: Observed,

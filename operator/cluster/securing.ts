@@ -1,4 +1,4 @@
-/** The input and the result of each step that keeps a Secret of a cluster. */
+/** The input and the result of each step that reconciles one of a cluster's Secrets. */
 import type { RocketMQCluster } from '../../manifest/mod.ts';
 import type { Context, KubeObject } from '../kube/mod.ts';
 import type { LiveChild } from './components.ts';
@@ -13,12 +13,12 @@ export interface Securing {
   readonly context: Context;
 }
 
-/** The result of keeping a certificate or the passwords. */
+/** The result of reconciling a certificate or the passwords. */
 export interface Kept<Status> {
   /** Whether pods could start with the Secrets. */
   readonly isAvailable: boolean;
   readonly problem?: Stalled | undefined;
-  /** What the step waits for, although nobody has to act. */
+  /** What the step waits for. Unlike a `problem`, the wait ends without help from a person. */
   readonly waiting?: string | undefined;
   readonly status?: Omit<NonNullable<Status>, 'mode'>;
   readonly requeueAfterMs?: number;

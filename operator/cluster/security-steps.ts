@@ -1,8 +1,8 @@
 /**
  * Takes a running cluster from one mode of `tls` or `auth` to another. Pure.
  *
- * Invariant: open servers and servers that refuse never run at the same time. Between both, all go
- * through a middle mode in which they encrypt and sign their calls but refuse nobody.
+ * Invariant: unsecured servers and enforcing servers never run at the same time. In between, all
+ * servers go through a middle mode, in which they encrypt and sign their own calls but refuse nobody.
  */
 import { annotations, type RocketMQCluster, securityNames } from '../../manifest/mod.ts';
 import type { LiveChild } from './components.ts';
@@ -13,7 +13,7 @@ const TLS_MODES = ['Disabled', 'Permissive', 'Enforcing'] as const;
 export interface Steps {
   /** The cluster with the modes that its components should have now. */
   readonly cluster: RocketMQCluster;
-  /** Why these are not the wanted modes yet; undefined if they are. */
+  /** Why the components do not have the wanted modes yet; undefined if they have them. */
   readonly pending: string | undefined;
 }
 
@@ -84,7 +84,7 @@ function authStep(
   const goal = authLevel(spec.auth);
   const levels = running.map((one) => authLevelOf(one, [serverSecret, proxySecret]));
   const level = nextLevel(goal, levels, facts);
-  // See `authProperties` for why `logOnly` outlasts `enabled`.
+  // See `authProperties` for why `logOnly` stays set after `enabled` is switched off.
   const isOpening =
     !facts.isSettled && running.some(({ security }) => security.auth?.logOnly === true);
   const logOnly = level === MIDDLE || (level === OPEN && (isOpening || levels.includes(MIDDLE)));
@@ -109,7 +109,7 @@ function hasOnlyCurrentPods(child: LiveChild): boolean {
   return !isPaused && (child.isSettled || child.phase === 'Suspended');
 }
 
-/** A component with Secrets of its own takes no part in the steps. */
+/** A component that uses its own Secrets takes no part in the steps between modes. */
 function tlsLevelOf({ kind, security }: LiveChild, secretName: string): number {
   const { tls, brokerTls } = security;
   const [mode, name] =

@@ -1,4 +1,6 @@
-/** Everything that `tls`, `auth` and `networkPolicy` of a cluster need, before its components. */
+/**
+ * Prepares everything that a cluster's `tls`, `auth` and `networkPolicy` need, before the components.
+ */
 
 import { roleCredentials } from '../../client/mod.ts';
 import {
@@ -32,7 +34,7 @@ export interface Security {
   /** The cluster with the modes that its components should have now. */
   readonly cluster: RocketMQCluster;
   readonly problem: Stalled | undefined;
-  /** Why the cluster is not as its spec says yet. */
+  /** Why the cluster's security does not match its spec yet. */
   readonly pending: string | undefined;
   readonly status: Pick<ClusterStatus, 'tls' | 'auth'>;
   /** The time until the next step of a rotation. */
@@ -43,7 +45,7 @@ const UNUSED: Kept<never> = { isAvailable: true };
 
 export async function secure(securing: Securing): Promise<Security> {
   const { cluster: wanted, children } = securing;
-  // While a cluster is being opened, its components still need the Secrets.
+  // While security is being switched off, the components still need the Secrets.
   const { spec: next } = nextSteps(wanted, children, { tls: true, auth: true }).cluster;
   const hasTls = (next.tls?.mode ?? 'Disabled') !== 'Disabled';
   const tls = hasTls ? await unlessRefused(() => keepCertificate(securing)) : UNUSED;
@@ -106,7 +108,7 @@ async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['au
   };
 }
 
-/** The Secret of the proxies comes first, so that no step begins without them. */
+/** Writes the proxies' Secret first, so that no step begins without the proxies. */
 async function keepServerUser(
   { object, cluster: { metadata }, context }: Securing,
   facts: RotationFacts & Pick<PasswordFacts, 'given'>,
@@ -138,7 +140,7 @@ async function keepNetworkPolicy({
   return UNUSED;
 }
 
-/** A permanent refusal of the API server goes into the status. */
+/** Runs `keep`, and turns a permanent refusal by the API server into a problem for the status. */
 async function unlessRefused<Status>(keep: () => Promise<Kept<Status>>): Promise<Kept<Status>> {
   try {
     return await keep();

@@ -1,9 +1,9 @@
 /**
- * Keeps the Secrets with which servers check tokens and client certificates. Servers have no rights in
- * Kubernetes, and read these files again by themselves.
+ * Maintains the Secrets that servers use to check tokens and client certificates. Servers have no
+ * Kubernetes permissions. They reload the mounted files by themselves.
  *
- * Invariant: the Secrets are always written, so that pods can start. What cannot be read now stays as
- * it was, and is trusted by nobody if it never could be read.
+ * Invariant: the Secrets are always written, so that pods can start. If a source cannot be read, its
+ * last content stays. If a source has never been read, nothing from it is trusted.
  */
 import {
   clusterMetadata,
@@ -69,7 +69,7 @@ export async function keepIssuers(securing: Securing): Promise<Kept<never>> {
   return { isAvailable: true, problem, waiting: own.waiting, requeueAfterMs: KEYS_POLL_MS };
 }
 
-/** Servers show certificates to each other too, so the servers' authorities are trusted as well. */
+/** Also trusts the servers' CAs, because servers present client certificates to each other. */
 export async function keepClientAuthorities(
   securing: Securing,
   ofServers = '',

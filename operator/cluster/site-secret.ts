@@ -6,7 +6,7 @@ import { findSecret, type SecretContent } from '../secrets/secret.ts';
 import type { Stalled } from './plan.ts';
 import type { Securing } from './securing.ts';
 
-/** Empty without a second site. */
+/** Both fields are absent if there is no second site. */
 interface Shared<T> {
   readonly given?: T;
   readonly problem?: Stalled;

@@ -62,7 +62,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const sets = children.filter(({ kind, isDeleting }) => kind === 'BrokerSet' && !isDeleting);
   const conditions = conditionsOf(facts, { missing, upgrade });
   const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
-  // Left out when empty: the API server drops empty lists, and the status would be written again.
+  // Omit empty lists. The API server drops them, so the status would look changed every time.
   const components = [...children.map(componentOf), ...absent.map(absentComponent)];
   const endpoints = [...endpointsOf(children, key), ...externalEndpoints(facts)];
   return {
@@ -119,8 +119,8 @@ function commonVersion(children: readonly LiveChild[]): string | undefined {
 }
 
 /**
- * The cluster's version, ignoring components that name their own. Otherwise the cluster would look
- * outdated for ever: it would delay other clusters, and go back whenever it has to wait.
+ * The cluster's version, ignoring components that specify their own version. If those counted, the
+ * cluster would always look outdated. It would delay other clusters, and revert while it waits.
  */
 function reachedVersion(
   { manifest, version, children }: Observed,
@@ -192,7 +192,7 @@ function servesClients(children: readonly LiveChild[]): boolean {
   return needed.some(({ kind }) => kind === 'BrokerSet') && needed.every(serves);
 }
 
-/** The phase of a cluster that has all its components and no actions of its own. */
+/** The phase of a cluster when all of its components exist and its plan has no actions. */
 function phaseOfChildren(children: StatusFacts['observed']['children'], before?: Phase): Phase {
   const unready = children.filter(({ isReady }) => !isReady);
   const busy = children.filter(({ isReady, work }) => isReady && work !== undefined);
@@ -274,7 +274,7 @@ function redundancyOf({ children }: Observed, { missing }: PhaseFacts): StatedCo
 
 const PAUSED = `nothing is changed while the annotation ${annotations.paused.name} is "true"`;
 
-/** The last condition stays when monitoring was not checked. */
+/** Keeps the last condition if monitoring was not checked. */
 function monitoringOf({ monitoring, before }: StatusFacts): MonitoringCondition {
   if (monitoring !== undefined) return monitoring;
   for (const condition of before.conditions ?? []) {
@@ -356,7 +356,7 @@ function reconcilingOf(
   return work && reconciling(work.reason, work.message);
 }
 
-/** New pods cannot start before their certificate is issued. */
+/** Prepends the pending security step, because new pods cannot start without their certificate. */
 function withSecurity({ security }: StatusFacts, message: string): string {
   return security?.pending === undefined ? message : `${security.pending}\n${message}`;
 }
@@ -388,7 +388,7 @@ function endpointsOf(children: readonly LiveChild[], { name, namespace }: Status
   ];
 }
 
-/** The last address stays when the Services were not checked. */
+/** Keeps the last address if the Services were not checked. */
 function externalEndpoints({ exposure, before }: StatusFacts) {
   const last = before.endpoints?.find(({ name }) => name === EXTERNAL_ENDPOINT);
   const { address } = exposure ?? last ?? {};

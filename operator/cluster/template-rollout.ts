@@ -1,21 +1,20 @@
 /**
- * Rolls out the pod templates of a new operator to the components of a cluster, one component at a
- * time. A component whose templates have not changed needs no turn, and reports that at its first
- * reconcile. Pure.
+ * Rolls out the pod templates of a new operator version to a cluster, one component at a time. If a
+ * component's templates have not changed, it reports that in its first reconcile and is skipped. Pure.
  */
 import { annotations } from '../../manifest/mod.ts';
 import { hasTurn, isOfFormerOperator } from '../workload/rendered-by.ts';
 import { type LiveComponent, liveChild } from './components.ts';
 
 export interface TemplateRollout {
-  /** The component whose turn is next; undefined during the turn of another component. */
+  /** The component to update next; undefined while another component is being updated. */
   readonly next?: LiveComponent | undefined;
   readonly isUnderWay: boolean;
-  /** When the last turn of a component ended; 0 if none has. */
+  /** When the last component finished its update; 0 if none has finished. */
   readonly endedMs: number;
 }
 
-/** `components` are in the order of upgrades. A component gets its turn only when it is ready. */
+/** `components` must be in upgrade order. A component is updated only when it is ready. */
 export function templateRolloutOf(
   components: readonly LiveComponent[],
   operator: string,
@@ -30,7 +29,7 @@ export function templateRolloutOf(
   return { next, isUnderWay: next !== undefined && ends.length > 0, endedMs: Math.max(0, ...ends) };
 }
 
-/** Whether the component replaces no pods now, so that other components must not wait for it. */
+/** Whether the component is paused, suspended or being deleted. Other components do not wait for it. */
 function isAtRest({ metadata, status }: LiveComponent): boolean {
   const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
   return isPaused || status?.phase === 'Suspended' || metadata.deletionTimestamp !== undefined;

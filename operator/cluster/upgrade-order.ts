@@ -23,7 +23,7 @@ export interface LiveCluster extends KubeObject {
 export interface TurnOptions {
   /** The pause between the end of one upgrade and the beginning of the next. */
   readonly pauseMs: number;
-  /** A person starts the upgrade of each cluster. */
+  /** Whether a person must start the upgrade of each cluster. */
   readonly isSupervised: boolean;
   /** When an upgrade may begin, as in `upgrade-window.ts`. */
   readonly window: string;
@@ -40,7 +40,9 @@ interface Now extends TurnOptions {
   readonly renewalOf: (cluster: LiveCluster) => TemplateRollout;
 }
 
-/** Why `own` keeps its version and pods for now; undefined if it may get those of the operator. */
+/**
+ * Why the cluster `own` must wait for the operator's version and templates; undefined if it need not.
+ */
 export function waitForTurn(
   own: LiveCluster,
   all: readonly LiveCluster[],
@@ -98,8 +100,8 @@ function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {
 }
 
 /**
- * Whether the spec leaves the version of any component to the operator. That includes a cluster with
- * its own image: the version is a label of its pods, so a new version restarts them.
+ * Whether any component gets its version from the operator. This can be true even if the cluster names
+ * its own image, because the version is a pod label, and a new label restarts the pods.
  */
 function followsOperator(cluster: LiveCluster): boolean {
   const { version, nameServer = {}, controller = {}, brokerSets = [], proxy } = cluster.spec ?? {};
@@ -114,7 +116,7 @@ function isDeleting({ metadata }: LiveCluster): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** Whether both clusters belong to one operator. A cluster that none has seen yet may belong to any. */
+/** Whether one operator manages both clusters. A cluster without an operator yet matches any other. */
 function hasSameOperator(one: LiveCluster, other: LiveCluster): boolean {
   const [first, second] = [one, other].map(
     ({ metadata }) => metadata.annotations?.[annotations.operator.name],
@@ -127,7 +129,7 @@ function isBehind(cluster: LiveCluster, version: string): boolean {
   return followsOperator(cluster) && status?.version !== undefined && status.version !== version;
 }
 
-/** Includes a cluster that has the version but is not ready: the version may be the cause. */
+/** Also true if the cluster has the version but is not ready, because the version may be the cause. */
 function isUpgrading({ status }: LiveCluster, version: string): boolean {
   if (status === undefined || isSuspended(status)) return false;
   return status.upgrade !== undefined || (status.version === version && !isReady(status));
@@ -146,7 +148,7 @@ function readySinceMs({ status }: LiveCluster): number {
   return ready === undefined ? 0 : Date.parse(ready.lastTransitionTime);
 }
 
-/** Whether the cluster may keep its version until a person acts. Other clusters do not wait for it. */
+/** Whether the cluster may be stuck until a person acts. Other clusters do not wait for it. */
 function isHeldUp({ metadata, status }: LiveCluster): boolean {
   const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
   return isPaused || status?.conditions?.some(({ type }) => type === 'Stalled') === true;

@@ -34,7 +34,7 @@ function minuteOfDay(timeMs: number): number {
   return date.getUTCHours() * 60 + date.getUTCMinutes();
 }
 
-/** `Mon-Wed,Sat` is 1, 2, 3 and 6. */
+/** Parses days of the week. For example, `Mon-Wed,Sat` gives 1, 2, 3 and 6. */
 function daysOf(text: string): ReadonlySet<number> {
   return new Set(
     text.split(',').flatMap((part) => {

@@ -9,7 +9,7 @@ import type { GroupSettings } from '../admin/mod.ts';
 
 type CanarySpec = ConsumerGroup['spec']['canary'];
 
-/** `present` is what the broker has now. */
+/** `present` is the group's current settings on the broker. */
 export function settingsOf(group: ConsumerGroup, present?: GroupSettings): GroupSettings {
   const { consume, retry, priorityFactor, lite, canary } = group.spec;
   const attributes = {
@@ -29,13 +29,13 @@ export function settingsOf(group: ConsumerGroup, present?: GroupSettings): Group
   };
 }
 
-/** Why brokers would refuse the canary. The API server cannot check its expression. */
+/** Why brokers would refuse the canary. The API server cannot validate the canary's expression. */
 export function whyInvalid(canary: CanarySpec): string | undefined {
   const problem = canary && findCanaryProblem(ruleOf(canary));
   return problem && `spec.canary.${problem}`;
 }
 
-/** An invalid rule must not end a running canary. A broker that ignores canaries cannot change one. */
+/** Returns no changes if the broker ignores canaries, or if the rule is invalid and would end one. */
 function canaryChangesOf(canary: CanarySpec, present: GroupSettings | undefined) {
   if (present?.ignoresCanary || whyInvalid(canary) !== undefined) return {};
   if (canary !== undefined) return canaryAttributesOf(ruleOf(canary));

@@ -12,7 +12,6 @@ export interface QuorumFacts {
   /** The number of controllers that the spec asks for. */
   readonly wanted: number;
   readonly set: Pick<SetFacts, 'replicas'> | undefined;
-  /** Number of pods that exist. */
   readonly present: number;
   /** The ids of the controllers with a vote; undefined while there is no leader. */
   readonly voters: readonly string[] | undefined;
@@ -20,7 +19,7 @@ export interface QuorumFacts {
 
 export interface QuorumPlan {
   readonly pods: number;
-  /** The controllers with a lower ordinal than this should have a vote. */
+  /** Every controller whose ordinal is below this number should have a vote. */
   readonly peers: number;
 }
 

@@ -43,7 +43,7 @@ type Observed = ObservedServers<Controller, ObservedController>;
 
 const component = 'controller';
 
-/** `images`: the repository of images that no manifest names. */
+/** `images` is the image repository to use if a manifest names no image. */
 export function controllerReconciler(
   keys: KeyTable,
   images = 'gantry',
@@ -123,7 +123,7 @@ function quorumOf({ manifest, set, servers }: Observed): QuorumPlan {
   });
 }
 
-/** Quorums of two and four exist only for a moment, so the schema does not allow them. */
+/** The cast is needed because the schema forbids 2 and 4 replicas, which occur briefly in scaling. */
 function withReplicas(manifest: Controller, replicas: number): Controller {
   return { ...manifest, spec: { ...manifest.spec, replicas: replicas as 1 | 3 | 5 } };
 }
@@ -193,7 +193,7 @@ function statusOf(facts: ServersFacts<Observed>): ControllerStatus {
   };
 }
 
-/** New controllers are learners, without a vote, until they have caught up. */
+/** Names the controllers that are still catching up. Until then, they are learners without a vote. */
 function joiningNote(members: ControllerStatus['members'] = []): string | undefined {
   const joining = members.filter(({ voter }) => voter === false).map(({ pod }) => pod);
   return joining.length === 0 ? undefined : `without a vote yet: ${joining.join(', ')}`;

@@ -46,16 +46,18 @@ interface Progress {
   readonly requeueAfterMs: number;
 }
 
-/** Pods are not watched, so the reason why a pod does not start is read again after this time. */
+/** How often to check why a pod does not start. The dashboard's pods are not watched. */
 const RETRY_MS = 15_000;
 const MESSAGE_MAX = 1024;
-/** A generated password has 160 random bits, so its hash may be cheap enough for each reconciliation. */
+/** A cheap hash, because each reconcile computes it. This is safe: the password has 160 random bits. */
 const HASH_COST = { N: 128, r: 8, p: 1 };
 
 const TOO_LARGE =
   'it is read-only, because the names of all Topic, ConsumerGroup and User objects do not fit into a ConfigMap';
 
-/** In the order of removal. The operator may not delete Secrets, so the Secret goes with the cluster. */
+/**
+ * In order of removal. The operator may not delete Secrets, so the Secret stays until the cluster goes.
+ */
 const CACHED_KINDS = [
   resources.deployments,
   resources.services,
@@ -137,7 +139,7 @@ async function keepPassword(
   });
 }
 
-/** Makes no request for a cluster that has no objects of a dashboard. */
+/** Removes the dashboard's objects. Makes no request if the cluster has none. */
 async function remove(routing: Routing): Promise<Progress> {
   const { object, context } = routing;
   const left = CACHED_KINDS.flatMap((resource) =>
@@ -158,7 +160,7 @@ async function remove(routing: Routing): Promise<Progress> {
   return { problems: [], requeueAfterMs: Infinity };
 }
 
-/** An operator without the rights for Ingresses cannot have created one. */
+/** Ignores a missing permission for Ingresses, because the operator then cannot have created one. */
 async function removeIngress(object: KubeObject, context: Context): Promise<void> {
   try {
     await sweep(context, object, resources.ingresses, []);

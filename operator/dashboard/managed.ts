@@ -43,11 +43,11 @@ const TABLES = {
 
 export interface KeptList {
   readonly isTooLarge: boolean;
-  /** When to look again, if it was too early for another write. */
+  /** When to reconcile again, if it was too early for another write. */
   readonly requeueAfterMs: number;
 }
 
-/** Reconciles only clusters with a dashboard, and only for changes that the list shows. */
+/** Triggers a reconcile of a cluster with a dashboard, but only for changes that affect the list. */
 export const managedFollows: readonly Follow[] = Object.values(TABLES).map((resource) => ({
   resource,
   matter: (object) => [nameForClients(object as EntityObject), isAccepted(object)],
@@ -93,8 +93,8 @@ function isAccepted({ status }: KubeObject): boolean {
 }
 
 /**
- * Sorted, so that equal lists give equal text. A tenant's objects count only once they are accepted,
- * because the tenant's limits do not bound the number of refused objects.
+ * Builds sorted lists, so that equal lists give equal text. A tenant's objects are listed only after
+ * they are accepted, because the tenant's limits do not restrict the number of refused objects.
  */
 function tablesOf(cluster: KubeObject, { caches }: Context): ManagedTables {
   const ofTenants = new Set(tenantsOf(caches, keyOf(cluster)).flatMap((one) => one.namespaces));

@@ -35,7 +35,7 @@ export class KubeError extends Error {
   }
 }
 
-/** An object of the wanted name belongs to somebody else: it is not changed. */
+/** Thrown if an object with the wanted name has another owner. That object is left unchanged. */
 export class ForeignObjectError extends Error {
   override readonly name = 'ForeignObjectError';
   /** The owner of the existing object; undefined if it has none. */
@@ -58,9 +58,7 @@ export class CredentialsError extends Error {
   }
 }
 
-/**
- * The caches do not have the last writes yet. No failure: the reconcile is repeated in a moment.
- */
+/** The caches lack our last writes. This is not a failure: the reconcile is repeated shortly. */
 export class BehindError extends Error {
   override readonly name = 'BehindError';
 }

@@ -34,7 +34,7 @@ export interface Block extends DrainBlock {
 
 const BLOCKERS_SHOWN = 5;
 
-/** Why `leaving` cannot be removed now. With `keepsHistory`, it may have unread messages. */
+/** Why `leaving` cannot be removed now. If `keepsHistory` is true, unread messages are allowed. */
 export function findBlock(
   leaving: ObservedGroup,
   facts: ScalingFacts,
@@ -81,7 +81,10 @@ function listOf(shown: readonly string[], more: number): string {
   return `${shown.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }
 
-/** A group that serves its history also gets new `Topic`s, but nobody has written to them there. */
+/**
+ * Omits topics that were never written to on a tiered group that is closed for writing. Such a group
+ * still gets every new `Topic` while it serves its history.
+ */
 function topicsInUse({ contents = [], file, topics = [] }: ObservedGroup, { spec }: ScalingFacts) {
   if (spec.tiering === undefined || writeAccessOf(file ?? {}) === 'Open') return topics;
   const used = contents.filter(({ queues }) => queues.some(({ offsetMax }) => offsetMax > 0));
@@ -102,7 +105,7 @@ function findDoubt(
     : undefined;
 }
 
-/** A `ConsumerGroup` is not created on a group that leaves, but may have to read what is left there. */
+/** Finds consumer groups to copy to `leaving`. They are not created there, but may need to read it. */
 export function findGroupsToCopy(
   leaving: ObservedGroup,
   facts: ScalingFacts,
@@ -135,14 +138,14 @@ function lastingBlockers(
   ];
 }
 
-/** A group that takes messages instead of the removed one. */
+/** A group that receives the messages after the leaving group is removed. */
 interface RemainingGroup {
   readonly set: string;
   readonly name: string;
   readonly topics: readonly TopicSettings[] | undefined;
 }
 
-/** Groups of this set if any stays, otherwise groups of the other sets. */
+/** The remaining groups of this set or, if there are none, the groups of the other sets. */
 function remainingGroups({ groups, otherGroups }: ScalingFacts): RemainingGroup[] {
   const own = groups.filter((group) => isOpen(group) && isServing(group));
   if (own.length > 0) return own.map(({ name, topics }) => ({ set: '', name, topics }));
@@ -150,8 +153,8 @@ function remainingGroups({ groups, otherGroups }: ScalingFacts): RemainingGroup[
 }
 
 /**
- * Topics that only the removed group has would be lost: they are copied to all groups of another
- * set first. Topics that another set already has on all of its groups are not copied.
+ * Finds the topics that only the leaving group has. They are copied to all groups of another set first,
+ * so that they are not lost. A topic is skipped if another set has it on all groups.
  */
 export function findTopicsToCopy(
   leaving: ObservedGroup,

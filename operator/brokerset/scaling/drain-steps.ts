@@ -1,4 +1,4 @@
-/** The steps in the removal of a group, and the note in the status that says how far it is. Pure. */
+/** The steps in the removal of a group, and the note in the status that records the progress. Pure. */
 import type { WriteAccess } from '../../../manifest/mod.ts';
 import type { CopyMetadata, CopyReaders, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';

@@ -47,7 +47,7 @@ function planChecks(leaving: ObservedGroup, access: WriteAccess, facts: ScalingF
   return { ...planEmptying(leaving, blocked, facts), copy: findGroupsToCopy(leaving, facts) };
 }
 
-/** The primary drains the group. */
+/** Plans a removal at a standby site. The drain itself happens at the primary. */
 function planAtStandby(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   if (isGone(leaving, facts) || hasNeverRun(leaving)) {
     return isToStop(leaving) ? planStop(leaving, facts) : stopNext(leaving, facts);
@@ -79,8 +79,8 @@ function planEmptying(
 }
 
 /**
- * A group that never opened is empty, unless it has kept claims. Nobody can read the messages on such
- * claims, so that group leaves only if its claims are kept again.
+ * Plans the removal of a group that was never opened. The group is empty unless it reuses old claims.
+ * Messages on those claims cannot be read, so the group is removed only if the claims are kept.
  */
 function planClosed(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const hasData = leaving.claims.some(({ drainedAt }) => drainedAt !== undefined);
@@ -93,8 +93,8 @@ function planClosed(leaving: ObservedGroup, facts: ScalingFacts): Draining {
 }
 
 /**
- * While the broker runs and answers, its contents are checked with each reconcile, even when it is
- * about to be stopped.
+ * False while the broker runs and answers: its contents are then checked in each reconcile, even if the
+ * broker is about to be stopped.
  */
 function isPastChecking(leaving: ObservedGroup): boolean {
   if (!isToStop(leaving)) return false;
@@ -106,7 +106,7 @@ function isToStop({ was }: ObservedGroup): boolean {
   return was?.drain?.step === 'Stopping';
 }
 
-/** A timed-out drain stays timed out even if the group is briefly empty, as it takes messages again. */
+/** A drain stays timed out even if the group is briefly empty, because the group is writable again. */
 function isTimedOut(leaving: ObservedGroup, blocked: Block | undefined, facts: ScalingFacts) {
   const timeoutMs = parseDurationMs(facts.spec.drain.timeout);
   const isLate = timeoutMs > 0 && facts.nowMs - startOf(leaving, facts) >= timeoutMs;
@@ -227,7 +227,7 @@ function stopPods(
       waiting: [`${name} is being stopped`],
     };
   }
-  // A suspension stops the pods too, which must not count as the end of this wait.
+  // A suspension also stops the pods. Go back to `Checking`, so that this does not end the wait.
   return {
     waiting: [wait],
     ...(facts.spec.suspend && { note: noteOf(leaving, 'Checking', facts) }),

@@ -1,10 +1,10 @@
 /**
- * The groups of a set with a second site (ADR 66). Pure.
+ * Decides which groups a set has if there is a second site (ADR 66). Pure.
  *
- * Invariant: a standby removes a group only if the broker whose log it copies says that the group is
- * drained, or if a person approves it. The sites say that to each other with `siteGroupRemoved`: the
- * primary sets it and waits until the standby has too, and the standby waits until the primary has stopped.
- * No approval removes a group that is known to keep lost messages.
+ * Invariant: a standby removes a group only if the primary's broker reports that the group is drained,
+ * or if a person approves. The sites coordinate through `siteGroupRemoved`. The primary sets it, and
+ * waits until the standby has set it too. The standby then waits until the primary has stopped. A group
+ * that is known to hold lost messages is never removed, even with an approval.
  */
 import {
   activeGroups,
@@ -23,7 +23,7 @@ import { hasNeverRun, isReturning } from './witnesses.ts';
 
 type Followed = BrokerSetStatus['followed'];
 
-/** Returns the set, extended by the groups that it has taken from the primary. */
+/** Returns the set with the additional groups that it has adopted from the primary. */
 export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): BrokerSet {
   const { spec } = brokerSet;
   if (followed === undefined) return brokerSet;
@@ -34,12 +34,12 @@ export function withFollowedGroups(brokerSet: BrokerSet, followed: Followed): Br
   return { ...brokerSet, spec: { ...spec, groups: indexes.length, retire } };
 }
 
-/** The followed groups for the status, where the next reconcile reads them. */
+/** Computes `status.followed`, the groups adopted from the primary, for the next reconcile to read. */
 export function nextFollowed({ brokerSet, groups, inherited, site }: Observed): Followed {
   if (site?.newIndexes === undefined) return inherited;
   const { followed, newIndexes, written } = site;
   if (!site.isFollowing) return keptAsPrimary(followed, written);
-  // Until a broker has started, as during a restore, the spec can still be corrected.
+  // Record nothing until a broker has started (e.g. in a restore), so the spec can still be fixed.
   if (followed === undefined && groups.length > 0 && !groups.some((one) => one.site)) {
     return undefined;
   }
@@ -66,7 +66,7 @@ export function isGone(
   return isCopy(group) && isMarkedThere(group);
 }
 
-/** Why a group that is to be removed keeps running for the other site. */
+/** Why a group that should be removed must keep running for the other site. */
 export function findSiteWait(
   group: ObservedGroup,
   { metadata, site }: ScalingFacts,
@@ -88,7 +88,10 @@ export function findSiteWait(
     : `${group.name} waits for the other site to remove it. ${aloneAdvice(group, metadata)}`;
 }
 
-/** Holds new groups, which might become a second primary. A group with claims knows its role. */
+/**
+ * Delays new groups while the site's role is unknown, because they might become a second primary.
+ * Groups with claims are not delayed, because they know their role.
+ */
 export function holdingNewGroups(plan: ReplicaPlan, { groups, site }: Observed): ReplicaPlan {
   if (site?.isInDoubt !== true) return plan;
   const held = groups
@@ -117,7 +120,7 @@ export function findLeftBehind({ brokerSet, groups, site }: Observed): string[] 
     );
 }
 
-/** The routes of a standby lead to the primary, so they must permit what the primary does. */
+/** The write access of a standby group. It matches the primary's, because its routes lead there. */
 export function followedAccess(group: ObservedGroup): WriteAccess {
   const { file, peerSettings, site } = group;
   if (peerSettings !== undefined && site?.role === 'standby') {

@@ -1,7 +1,7 @@
 /**
- * With tiered storage, a removed group need not be empty. Once it is closed for writing and has delivered
- * its delayed messages, it keeps few brokers and serves its history. In this step it holds up nothing
- * else. When its messages have expired, it is removed like any other group. Pure.
+ * With tiered storage, a removed group need not be empty. After the group is closed for writing and has
+ * delivered its delayed messages, a few brokers stay to serve the old messages (its history). This step
+ * blocks no other change. When the messages have expired, the group is removed as usual. Pure.
  */
 import { PERMISSIONS } from '../../../manifest/mod.ts';
 import { storedIn } from '../../admin/mod.ts';
@@ -10,15 +10,15 @@ import { type Draining, type DrainNote, noteOf } from './drain-steps.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 
 const HOUR_MS = 3_600_000;
-/** A check asks for every queue, and a history lasts for months. */
+/** Checks are rare, because each check queries every queue, and a history lasts for months. */
 const CHECK_MS = 10 * 60_000;
 
 interface History {
-  /** When the last message expires; undefined if the broker does not tell a message's time. */
+  /** When the last message expires; undefined if the broker does not report message times. */
   readonly expiresMs: number | undefined;
 }
 
-/** Undefined if the set keeps no history, or the group is not known to have one. */
+/** Returns undefined if the set keeps no history, or if the group is not known to have a history. */
 export function findHistory(group: ObservedGroup, facts: ScalingFacts): History | undefined {
   if (!keepsHistory(facts)) return undefined;
   const restoredMs = Date.parse(group.file?.['retentionStartsAt'] ?? '') || 0;
@@ -33,7 +33,7 @@ export function findHistory(group: ObservedGroup, facts: ScalingFacts): History 
   return { expiresMs: lastMs === Infinity ? undefined : lastMs };
 }
 
-/** For the group that is removed next, when only its history is left. */
+/** Plans the next step for the leaving group when nothing but its history is left. */
 export function planHistory(group: ObservedGroup, history: History, facts: ScalingFacts): Draining {
   const access = 'ReadOnly';
   if (group.settings?.['brokerPermission'] === PERMISSIONS.ReadOnly) {
@@ -47,7 +47,7 @@ export function isCheckDue(group: ObservedGroup, nowMs: number): boolean {
   return servesHistory(group) && nowMs - checkedMsOf(group) >= CHECK_MS;
 }
 
-/** For a group that serves its history. `Waiting` makes it an ordinary group that is to be removed. */
+/** The next note of a group that serves its history. The step `Waiting` resumes the usual removal. */
 export function nextHistoryNote(group: ObservedGroup, facts: ScalingFacts): DrainNote {
   const history = findHistory(group, facts);
   if (history !== undefined) return checkedNote(group, history, facts);

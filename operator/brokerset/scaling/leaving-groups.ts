@@ -22,7 +22,7 @@ export interface ScalingFacts {
   readonly skipsDrain?: boolean;
 }
 
-/** The group that is removed next: the one with the highest index that is not wanted, and has no history to serve. */
+/** The next group to remove: the unwanted group with the highest index that serves no history. */
 export function findLeavingGroup(groups: readonly ObservedGroup[]): ObservedGroup | undefined {
   return groups.findLast((group) => isLeaving(group) && !servesHistory(group));
 }

@@ -1,9 +1,10 @@
 /**
- * Decides which brokers must stay because they keep messages that a promotion has lost (ADR 67). Each
- * broker may keep different messages, so a replica in sync does not count as a copy. Pure.
+ * Decides which brokers must stay because they hold lost messages: messages that the other site lacked
+ * when it was promoted (ADR 67). Each broker may hold different ones, so an in-sync replica is no copy.
+ * Pure.
  *
- * Invariant: every step that gives up a broker or a readable volume asks here. The step waits while the
- * broker reports lost messages, and no approval changes that. If a broker may have lost messages and
+ * Invariant: every step that removes a broker or a readable volume checks here first. The step waits
+ * while the broker reports lost messages, even with an approval. If a broker may have lost messages and
  * does not answer, the step waits until a person approves.
  */
 import type { BrokerSite, Found } from '../../admin/mod.ts';
@@ -30,7 +31,7 @@ export function lostAt(site: Found<BrokerSite>): number {
   return typeof site === 'object' ? (site.lostMessages ?? 0) : 0;
 }
 
-/** The brokers that keep lost messages, or may. After `site` is removed, the last status names them. */
+/** The brokers that hold or may hold lost messages. If `site` is removed, uses the last status. */
 export function holdersOfLostMessages(group: ObservedGroup, { site }: Sites): LostMessageHolder[] {
   const { brokers, was } = group;
   // A broker that is not wanted and has no pod is not among `brokers`, but may have a volume.
@@ -45,7 +46,7 @@ export function holdersOfLostMessages(group: ObservedGroup, { site }: Sites): Lo
   });
 }
 
-/** For the steps that give up one broker or its volume; by the name of the broker. */
+/** By broker name, the lost messages that prevent the removal of a broker or its volume. */
 export function keptBrokers(observed: Observed): ReadonlyMap<string, KeptData> {
   const { metadata } = observed.brokerSet;
   const kept = new Map<string, KeptData>();
@@ -64,7 +65,7 @@ export function keptBrokers(observed: Observed): ReadonlyMap<string, KeptData> {
   return kept;
 }
 
-/** For the removal of a group: says which brokers of either site are known to keep lost messages. */
+/** Describes the group's brokers, at either site, that are known to hold lost messages. */
 export function findLost(group: ObservedGroup): string | undefined {
   const other = { name: 'the other site', count: group.peerLostMessages };
   const { name = '', count } =
@@ -72,7 +73,7 @@ export function findLost(group: ObservedGroup): string | undefined {
   return count === undefined ? undefined : `${keepsText(name, count)}. ${LOST_ADVICE}`;
 }
 
-/** For the removal of a group: the name of a broker that may keep lost messages but does not tell. */
+/** Returns the name of a broker that may hold lost messages but does not report their number. */
 export function findSilentBroker(group: ObservedGroup, sites: Sites): string | undefined {
   return holdersOfLostMessages(group, sites).find(({ count }) => count === undefined)?.name;
 }
@@ -86,7 +87,7 @@ function keepsText(name: string, count: number): string {
   return `${name} keeps ${count} lost messages`;
 }
 
-/** A broker gets new lost messages only by a change of sites, which is an election. */
+/** Names the approval after the epoch, because new lost messages appear only with an election. */
 function giveUpStep(broker: string, { replicas, set, was }: ObservedGroup): string {
   const epoch = replicas?.masterEpoch ?? was?.masterEpoch ?? 0;
   return `give-up-${broker}-${set?.uid.slice(0, 8) ?? 'stopped'}-epoch-${epoch}`;

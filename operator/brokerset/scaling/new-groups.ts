@@ -25,17 +25,17 @@ export function accessOf(group: ObservedGroup, facts: ScalingFacts): WriteAccess
 function accessUntilFilled(group: ObservedGroup, facts: ScalingFacts): WriteAccess {
   const isNew = group.file === undefined && group.set === undefined;
   const isUnfilled = isUnopened(group);
-  // A StatefulSet without its ConfigMap belongs to a group that was opened before: the ConfigMap is
-  // made first.
+  // The ConfigMap is created first. So if only the StatefulSet exists, the group was opened before.
   if (!isNew && !isUnfilled) return 'Open';
-  // A group that starts on claims in use is a witness for the returning group, so it cannot wait.
+  // New groups wait for a returning group. A group that restarts on claims in use must not wait,
+  // because the returning group is compared with it.
   if ((isUnfilled || group.claims.length === 0) && facts.groups.some(isReturning)) return 'Closed';
   return facts.groups.some((other) => other !== group && isOpen(other)) ? 'Closed' : 'Open';
 }
 
 /**
- * The access to a group that is being removed, from its file, or from its drain step if the file is
- * lost. A group that never started counts as closed, and leaves like a group that never opened.
+ * The write access of a leaving group, from `broker.conf` or, if that is lost, from the drain step. A
+ * group that never started counts as closed, and is removed like a group that was never opened.
  */
 export function leavingAccess(group: ObservedGroup): WriteAccess {
   const { brokers, file, was } = group;
@@ -47,13 +47,13 @@ export function leavingAccess(group: ObservedGroup): WriteAccess {
 
 const CLOSED_STEPS = ['Emptying', 'History', 'WriteClosed', 'Discarding', 'Stopping'];
 
-/** A group that has served its history with few brokers takes messages when enough have joined. */
+/** Whether a group that only served its history needs more brokers before it accepts messages. */
 export function awaitsBrokers(group: ObservedGroup, spec: BrokerSetSpec): boolean {
   const isClosed = spec.tiering !== undefined && writeAccessOf(group.file ?? {}) === 'ReadOnly';
   return isClosed && (inSyncOf(group) ?? 1) < inSyncReplicas(spec);
 }
 
-/** Whether topics can be copied from the group, now or when it is up again. */
+/** Whether topics can be copied from the group, either now or after the group is up again. */
 export function isOpen({ isWanted, file }: ObservedGroup): boolean {
   return isWanted && file !== undefined && writeAccessOf(file) === 'Open';
 }

@@ -36,7 +36,7 @@ export interface ScalingPlan {
   readonly disruptive: StopGroup | RemoveGroup | undefined;
   readonly drains: ReadonlyMap<string, DrainNote>;
   readonly blocked: DrainBlock | undefined;
-  /** What each step waits for, for people. */
+  /** Human-readable descriptions of what each step waits for. */
   readonly waiting: readonly string[];
 }
 
@@ -69,7 +69,7 @@ function waitingNote(group: ObservedGroup, facts: ScalingFacts): DrainNote {
   return servesHistory(group) ? nextHistoryNote(group, facts) : noteOf(group, 'Waiting', facts);
 }
 
-/** All groups delete their tiered messages at once. The set then goes as a whole (`deletion.ts`). */
+/** All groups delete their tiered messages in parallel. Then `deletion.ts` deletes the whole set. */
 function planWithoutDrain(facts: ScalingFacts): ScalingPlan {
   const groups = facts.groups.filter(isLeaving);
   return {

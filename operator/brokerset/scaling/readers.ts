@@ -1,6 +1,6 @@
 /**
- * A leaving group and its witnesses exchange their readers. Otherwise a reader could begin at the end
- * of queues that it has not read, or be forgotten when the group that knew it is gone. Pure.
+ * Copies readers (consumer groups with offsets) between a leaving broker group and the other groups.
+ * Otherwise a reader could skip unread messages, or be forgotten with the leaving group. Pure.
  */
 import type { CopyReaders } from '../actions.ts';
 import type { Witness } from './witnesses.ts';
@@ -11,13 +11,13 @@ export function findReadersToCopy(
   isEmpty: boolean,
 ): CopyReaders[] {
   const copy = (from: Witness, to: Witness): CopyReaders[] => {
-    // A person may be deleting a consumer group that blocks the drain, on one broker after another.
+    // Do not recreate a consumer group that blocks the drain: a person may be deleting it right now.
     const isDue = (group: string) => isEmpty || to.inventory?.groups.has(group) === true;
     const isNeeded = missingReaders(from, to).some(isDue);
     return isNeeded ? [{ kind: 'CopyReaders', from: from.name, to: to.name }] : [];
   };
   return witnesses.flatMap((other) => [
-    // Nothing can be skipped on an empty group, and new readers must not hold it up again and again.
+    // Copy no readers to an empty group. They have nothing to miss, and would keep delaying the drain.
     ...(isEmpty ? [] : copy(other, leaving)),
     ...copy(leaving, other),
   ]);

@@ -24,7 +24,7 @@ import {
 } from '../observed.ts';
 import { inSyncMin } from '../replication.ts';
 
-/** Done by applying the group with one pod less. */
+/** Carried out by applying the group with one pod less. */
 export interface RemoveBroker {
   readonly kind: 'RemoveBroker';
   readonly group: string;
@@ -38,18 +38,18 @@ export interface ForgetBrokers {
 }
 
 export interface ReplicaPlan {
-  /** The number of pods of each group that is wanted or serves its history, by its name. */
+  /** By group name, the number of pods of each group that is wanted or serves its history. */
   readonly pods: ReadonlyMap<string, number>;
   readonly disruptive: HandOver | RemoveBroker | undefined;
   readonly forget: readonly ForgetBrokers[];
   /**
-   * New groups whose names the controllers still know from former groups. They are created only
-   * after that state is removed, because their brokers would wait for the former ones.
+   * New groups whose names the controllers still know from removed groups. A group is created only
+   * after the controllers forget the name, because its brokers would wait for the old brokers.
    */
   readonly notYet: ReadonlySet<string>;
   /** Why unwanted brokers stay until a person decides about their lost messages. */
   readonly blocked: readonly string[];
-  /** What each step waits for, for people. */
+  /** Human-readable descriptions of what each step waits for. */
   readonly waiting: readonly string[];
 }
 
@@ -104,7 +104,7 @@ function planGroup(group: ObservedGroup, replicas: number, kept: Kept): GroupPla
   }
   const pods = podsOf(group);
   if (pods === undefined || pods === replicas) return { group, pods: replicas };
-  // After a suspension all former brokers start, because only they may have all messages.
+  // After a suspension, start all former brokers. Any of them may be the only one with all messages.
   const former = isNew(group) ? 0 : (brokerCount(group) ?? 0);
   if (pods === 0 && (former > replicas || hasAllClaims(group, former))) {
     return { group, pods: former };
@@ -112,7 +112,7 @@ function planGroup(group: ObservedGroup, replicas: number, kept: Kept): GroupPla
   return pods < replicas ? grow(group, pods, replicas) : shrink(group, pods, kept);
 }
 
-/** A group that lacks a claim may have been restored, and its first broker then starts alone. */
+/** If a claim is missing, the group may have been restored. Its first broker then starts alone. */
 function hasAllClaims({ brokers }: ObservedGroup, count: number): boolean {
   return count > 0 && brokers.slice(0, count).every(({ claims }) => claims[0]?.owner !== undefined);
 }
@@ -121,12 +121,12 @@ function ordinalOf({ name, group }: ObservedBroker): number {
   return Number(name.slice(group.length + 1));
 }
 
-/** Undefined for a new group, whose brokers can all start at once. */
+/** The group's current number of pods; undefined for a new group, whose brokers all start at once. */
 function podsOf(group: ObservedGroup): number | undefined {
   const { set, brokers } = group;
   if (isWithoutData(group)) return undefined;
   if (set !== undefined) return set.replicas;
-  // While its StatefulSet is made again, a pod may be missing.
+  // A pod may be missing while the StatefulSet is recreated.
   const counts = brokers.filter(({ pod }) => pod !== undefined).map((one) => ordinalOf(one) + 1);
   return counts.length === 0 ? 0 : Math.max(brokerCount(group) ?? 0, ...counts);
 }
@@ -135,7 +135,7 @@ function isWithoutData(group: ObservedGroup): boolean {
   return isNew(group) && group.claims.length === 0;
 }
 
-/** True if no broker has run with the group's claims. Existing claims were restored from a backup. */
+/** True if no broker has run on the group's claims. Any existing claims come from a backup. */
 function isNew(group: ObservedGroup): boolean {
   const { set, brokers, claims } = group;
   return (
@@ -145,7 +145,7 @@ function isNew(group: ObservedGroup): boolean {
   );
 }
 
-/** The group was created while suspended, or was drained. Other lost claims need a person's approval. */
+/** Whether claims may be missing without an approval: the group was drained or created suspended. */
 function hasLostNothing({ was }: ObservedGroup): boolean {
   return was?.drain?.step === 'Stopping' || (was?.brokers ?? was?.volumes) === undefined;
 }
@@ -198,9 +198,9 @@ function shrink(group: ObservedGroup, pods: number, kept: Kept): GroupPlan {
 }
 
 /**
- * The replicas to remove from the controllers' state. Only while all brokers of the group are
- * present, because a missing one may come back with its id. A new group may have the name of a
- * former one, and perhaps its backup; it would wait for the former brokers.
+ * Finds the replicas to remove from the controllers' state. Waits until all brokers of the group are
+ * present, because a missing broker may come back with its id. A new group may reuse the name and the
+ * backup of a removed group, and would then wait for the old brokers.
  */
 function staleReplicas(group: ObservedGroup): ForgetBrokers | undefined {
   const { brokers, name, replicas } = group;
@@ -213,9 +213,9 @@ function staleReplicas(group: ObservedGroup): ForgetBrokers | undefined {
 }
 
 /**
- * Controllers wait for a dead broker that may have more messages than a running, complete broker. They
- * cannot see that the dead broker's pod has a new volume if the address has changed too. Without a
- * complete broker, the dead brokers show what an election would lose.
+ * Whether the controllers should forget a dead replica. They wait for a dead broker that may have more
+ * messages, and cannot tell that it has a new volume if its address changed too. If no running broker
+ * is complete, dead replicas are kept, because they show what an election would lose.
  */
 function isOfNoUse({ isInSync }: Replica, { replicas, preview }: ObservedGroup): boolean {
   return replicas?.masterId === undefined ? preview?.hasCompleteBroker === true : !isInSync;

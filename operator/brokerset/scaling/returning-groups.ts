@@ -1,6 +1,6 @@
 /**
- * A group that returns on kept claims has missed every deletion. But a topic, group or user that no
- * witness has may also be the last copy, so a person decides whether it is kept. Pure.
+ * A group that returns with its old claims has missed every deletion. But a topic, group or user that
+ * no other broker group has may also be the last copy, so a person decides whether to keep it. Pure.
  */
 import { hashText } from '../../../manifest/mod.ts';
 import { type Inventory, storedIn, type TopicContents } from '../../admin/mod.ts';
@@ -69,7 +69,7 @@ function findLeftovers(
 ): Found | undefined {
   if (contents === undefined || own === undefined || users === undefined) return undefined;
   const groups = [...own.groups].filter((group) => !others.some((it) => it.groups.has(group)));
-  // Retry and dead-letter topics exist only where they were needed, so they follow their group.
+  // Retry and dead-letter topics exist on only some brokers. Treat them like their consumer group.
   const ofGroups = new Set(groups.flatMap((group) => [`%RETRY%${group}`, `%DLQ%${group}`]));
   const topics = contents
     .filter(({ kind, topic }) => own.topics.has(topic) && (kind === 'user' || ofGroups.has(topic)))
@@ -82,7 +82,7 @@ function findLeftovers(
   return { topics: topics.map(({ topic }) => topic), groups, users, shown };
 }
 
-/** Decides what may be deleted. An approval is valid only for this return and these names. */
+/** Decides what may be deleted. An approval covers only these names and this return of the group. */
 function decide(
   { name, set }: ObservedGroup,
   found: Found,

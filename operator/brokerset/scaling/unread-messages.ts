@@ -15,23 +15,23 @@ import {
 
 export interface Blocker {
   readonly messages: number;
-  /** The description that follows the number of messages. */
+  /** The text that is shown after the number of messages. */
   readonly what: string;
   readonly why: string;
 }
 
 export interface EmptinessOptions {
-  /** For messages without subscribers and for dead letters: wait for retention, or ignore them. */
+  /** Whether to wait until dead letters and messages without subscribers expire, or to ignore them. */
   readonly unclaimed: 'Wait' | 'Ignore';
-  /** Names of the cluster and the group: brokers have topics of these names, and so may users. */
+  /** The names of the cluster and the broker group. Both system and user topics may have these names. */
   readonly namesakes: readonly string[];
-  /** What the other broker groups know. A group that reads a topic there needs it here too. */
+  /** The other broker groups' inventories. A topic's readers there must also read the topic here. */
   readonly others?: readonly Inventory[];
 }
 
 /**
- * What keeps the group from being removed, the largest number of messages first. `pending` must be
- * older than `contents`, so that a message that is delivered meanwhile is seen at least once.
+ * Lists the messages that block the group's removal, largest count first. `pending` must be read before
+ * `contents`, so that a message that is delivered in between is counted at least once.
  */
 export function blockersOf(
   contents: readonly TopicContents[],
@@ -45,7 +45,7 @@ export function blockersOf(
     .flatMap((topic) => [...blockersOfTopic(topic, options), ...blockersOfLight(topic, options)])
     .concat(blockersOfPending(pending))
     .sort((left, right) => right.messages - left.messages);
-  // This number includes unread messages, which must not be shown twice.
+  // `popped` includes unread messages. Show it only if nothing else blocks, to avoid counting twice.
   if (blockers.length > 0 || popped === undefined || popped === 0) return blockers;
   return [{ messages: popped, what: 'of POP consumers', why: 'they are not acknowledged yet' }];
 }
@@ -54,7 +54,7 @@ function describesPops(topic: string): boolean {
   return topic === 'rmq_sys_pop_journal' || topic.startsWith('rmq_sys_REVIVE_LOG_');
 }
 
-/** Topics in which the broker keeps pending messages, and from which it never removes them. */
+/** The system topics that hold pending messages. The messages stay there even after delivery. */
 function topicsOfPending({ transactions }: PendingMessages): string[] {
   const ofTransactions = ['RMQ_SYS_TRANS_HALF_TOPIC', 'RMQ_SYS_TRANS_OP_HALF_TOPIC'];
   return [
@@ -90,7 +90,7 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
   ]);
   const own = [...readersOf(topic.queues)].filter((it) => !topic.deletedReaders?.includes(it));
   const readers = new Set([...own, ...elsewhere]);
-  // A pull says nothing about the other members of a broadcasting group, so it marks nothing as read.
+  // One member's pull marks nothing as read, because other members of a broadcasting group may lag.
   const lags = new Map(
     [...(topic.unpulled ?? [])].filter(([group, count]) => count > 0 && !readers.has(group)),
   );
@@ -109,7 +109,7 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
   return [...blockers, { messages: unclaimedMessages, what, why }];
 }
 
-/** What a deleted group has read stays read. */
+/** Counts the messages that were never read. Messages that a deleted group has read count as read. */
 function neverRead(topic: TopicContents): number {
   return (topic.deletedReaders ?? [])
     .map((group) => topic.queues.reduce((sum, queue) => sum + unreadBy(group, queue), 0))
@@ -146,7 +146,7 @@ function whyUnclaimedCount(
   { topic, kind, isCompacted, isLiteParent, isOrphaned }: TopicContents,
   { unclaimed, namesakes }: EmptinessOptions,
 ): string | undefined {
-  // Retention never deletes them: `drain.compactedTopics` decides.
+  // Compacted messages never expire, so `drain.compactedTopics` decides about them.
   if (isCompacted === true) return undefined;
   const unread = isLiteParent
     ? 'they have no lite topic, or it has expired'

@@ -1,6 +1,6 @@
 /**
- * No single broker group knows which topics exist and who reads them. The witnesses of a group that
- * leaves or returns are all other groups of the cluster that clients may have used. Pure.
+ * When a broker group leaves or returns, its witnesses are all other groups of the cluster that clients
+ * may have used. All are asked, because no single group knows every topic and reader. Pure.
  */
 import { writeAccessOf } from '../../../manifest/mod.ts';
 import { isNew } from '../../workload/unit.ts';
@@ -23,7 +23,7 @@ export function findSilent(witnesses: readonly Witness[]): string | undefined {
   return silent.length === 0 ? undefined : silent.map(({ name }) => name).join(', ');
 }
 
-/** Whether the group was removed, is wanted again with its kept claims, and is not open yet. */
+/** Whether the group was removed, is wanted again with its old claims, and is not open yet. */
 export function isReturning({ claims, file, isWanted, set }: ObservedGroup): boolean {
   const isOpened = file === undefined ? set !== undefined : writeAccessOf(file) === 'Open';
   return isWanted && !isOpened && claims.some(({ drainedAt }) => drainedAt !== undefined);
@@ -37,11 +37,11 @@ function isInUse(group: ObservedGroup): boolean {
   const { claims, foreign, isWanted, was } = group;
   if (foreign !== undefined || isReturning(group) || isUnopened(group)) return false;
   if (hasNeverRun(group)) return false;
-  // A cluster that is created again has only its claims at first.
+  // Claims count too, because a recreated cluster has nothing but its claims at first.
   return isWanted ? hasObjects(group) || claims.length > 0 : was?.drain?.step !== 'Stopping';
 }
 
-/** The status alone proves nothing: it may have been lost. */
+/** Also checks claims and pods, because the status may have been lost. */
 export function hasNeverRun(group: ObservedGroup): boolean {
   const { brokers, claims } = group;
   const hasNoVolume = claims.every(({ phase, volume }) => phase === 'Pending' && !volume);

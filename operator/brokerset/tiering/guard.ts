@@ -1,7 +1,7 @@
 /**
- * Holds back a spec with which brokers would lose their tiered messages: one without the bucket, with
- * another bucket or prefix, or with a version that does not know tiered storage. Such a spec counts as
- * invalid, so the pods run on unchanged. Pure.
+ * Rejects a spec that would make brokers lose their tiered messages. Such a spec removes the bucket,
+ * changes the bucket or prefix, or names a version without tiered storage. The spec counts as invalid,
+ * so the pods keep running unchanged. Pure.
  */
 import {
   type BrokerSet,
@@ -49,7 +49,7 @@ function findMove(
   return invalid('spec.tiering', message);
 }
 
-/** A bucket that has never worked can be corrected. */
+/** False if the bucket has never worked, so that the user can correct the bucket's settings. */
 function needsBucket({ tiering }: GroupStatus): boolean {
   const hasNeverWorked = tiering?.files === 0 && tiering.isFailing;
   return hasTieredObjects(tiering) && !hasNeverWorked && tiering?.folder !== undefined;

@@ -3,12 +3,11 @@ import type { BrokerSetSpec, GroupStatus, GroupTiering } from '../../../manifest
 import type { Report } from '../../workload/events.ts';
 
 interface Removal {
-  /** Whether the whole set is being deleted. */
   readonly isDeleting: boolean;
   readonly skipsDrain: boolean;
 }
 
-/** A master that runs with tiered storage may upload its first file at any moment. */
+/** Also true if tiering is on but has no files, because the first upload may come at any moment. */
 export function hasTieredObjects(tiering: GroupTiering | undefined): boolean {
   return tiering !== undefined && (tiering.state === 'On' || tiering.files > 0);
 }

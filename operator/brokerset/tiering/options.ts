@@ -1,9 +1,9 @@
 /**
- * The options of tiered storage for each group. Pure.
+ * Computes the tiered storage options of each group. Pure.
  *
- * Invariant: two logs never have the same id under one name, because a master removes the objects in its
- * folder that its catalog does not name. So an id is new with each new log, and stays with its claims. A
- * standby copies the log of the primary, and takes its id.
+ * Invariant: two logs of the same group name never share a tier id, because a master deletes all
+ * objects in its folder that are not in its catalog. So each new log gets a new id, which is stored on
+ * the claims. A standby copies the primary's log, and uses the primary's id.
  */
 import { type Properties, tierProperties } from '../../../manifest/mod.ts';
 import type { MarkTierId } from '../actions.ts';
@@ -40,14 +40,15 @@ function findId({ claims, file, peerSettings, settings, site }: ObservedGroup) {
   return [...ids, ...claims.map(({ tierId }) => tierId)].find(Boolean);
 }
 
-/** Begins like the id of the backups. The time distinguishes a group from a removed one of its name. */
+/** Joins the backup id and the time. The time tells the group from a removed group of the same name. */
 function newId({ nowMs, uid }: Observed): string {
   return `${uid.slice(0, 8)}-${Math.floor(nowMs / 1000).toString(36)}`;
 }
 
 /**
- * `fileReservedTime` takes effect at once, and the bucket only with a restart. A broker that got the
- * short time before the bucket would delete its messages. While a broker is silent, the file decides.
+ * Whether the brokers already run with the bucket; uses `broker.conf` if a broker does not answer. A
+ * short `fileReservedTime` takes effect at once, but the bucket only after a restart. A broker that got
+ * the short time first would delete its messages.
  */
 function runsTiered({ brokers, file }: ObservedGroup): boolean {
   const known = brokers.map(({ settings }) => settings).filter((one) => one !== undefined);

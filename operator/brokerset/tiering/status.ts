@@ -6,11 +6,11 @@ import { worstOf } from '../../backup/summary.ts';
 import { timeText } from '../../kube/mod.ts';
 import type { Observed, ObservedGroup } from '../observed.ts';
 
-/** The counters change all the time, and each change of the status is a write. */
+/** How often the counters in the status are updated. Each update is a write to the API server. */
 const FIGURES_MS = 60_000;
 const FAILURE_CHARACTERS_MAX = 1024;
 
-/** The last status stays while no master answers. Only what plans depend on is renewed at once. */
+/** Keeps the last status if no master answers. Only fields that plans need are updated at once. */
 export function tieringOf(group: ObservedGroup, nowMs: number): GroupTiering | undefined {
   const { facts, settings, was: { tiering: was } = {} } = group;
   if (facts === undefined || settings === undefined) return was;

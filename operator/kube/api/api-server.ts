@@ -21,12 +21,12 @@ export interface Call {
   readonly isRepeatable: boolean;
   /** An urgent call is sent before all other calls. Used for the lease. */
   readonly isUrgent?: boolean;
-  /** Time-out of each try. */
+  /** Timeout of each attempt. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** For metrics: the status of each answer, such as `200` or `409`; `0` for none. */
+/** Reports each answer to the metrics. `status` is the HTTP status, or 0 if there was no answer. */
 export type OnAnswer = (method: ApiRequest['method'], status: number, durationMs: number) => void;
 
 const TIMEOUT_MS = 20_000;
@@ -57,10 +57,7 @@ export class ApiServer {
     this.#onAnswer = onAnswer;
   }
 
-  /**
-   * The JSON of the answer. `beforeEach` runs before each try, and throws when the request may not
-   * be sent any more.
-   */
+  /** Returns the JSON of the answer. `beforeEach` runs before each attempt, and throws to prevent it. */
   async call(call: Call, beforeEach: () => void = () => undefined): Promise<object> {
     const request = requestOf(call);
     for (let tries = 1; ; tries++) {
@@ -81,7 +78,7 @@ export class ApiServer {
     return this.#pressure.waitForCapacity();
   }
 
-  /** A watch; its start counts against the rate limit. */
+  /** Runs a watch. Starting the watch counts against the rate limit. */
   async stream(request: ApiRequest, onLine: (line: string) => void): Promise<ApiResponse> {
     await this.#limiter.take(false, request.signal);
     request.signal?.throwIfAborted();

@@ -19,31 +19,29 @@ export interface ListOptions {
 }
 
 export interface ApplyOptions {
-  /** The field manager. */
+  /** The field manager for server-side apply. */
   readonly manager?: string;
   /** Checks whether the object would be accepted, and changes nothing. */
   readonly dryRun?: boolean;
-  /** Fails with status 409 when an object of that name exists, instead of merging into it. */
+  /** Fails with status 409 if the object already exists, instead of merging into it. */
   readonly mustBeNew?: boolean;
 }
 
 /** The object that a status belongs to. */
 export interface StatusTarget extends Key {
   /**
-   * Fails with status 409 when the object has another version by now, as after a first try whose
-   * answer was lost. The API server ignores the UID of custom resources here.
+   * If the object has another version, the write fails with status 409, e.g. on a retry after a lost
+   * answer. A UID cannot be used instead: the API server ignores it here for custom resources.
    */
   readonly resourceVersion?: string;
-  /**
-   * UID of the object with this version; newer versions that this client wrote are accepted too.
-   */
+  /** The object's UID. Newer versions of this object are accepted too, if this client wrote them. */
   readonly uid?: string;
 }
 
 export interface PatchOptions {
-  /** The patch fails when another object has the name by now. */
+  /** The patch fails if the object was replaced by another object of the same name. */
   readonly uid?: string;
-  /** The patch fails when the object has changed since. */
+  /** The patch fails if the object has changed since this version. */
   readonly resourceVersion?: string;
   readonly subresource?: 'status';
 }
@@ -82,16 +80,16 @@ export interface KubeClient {
   ): Promise<T>;
   /** Also succeeds if the object is gone, or another object has its name. */
   remove(resource: Resource, key: Key, options: RemoveOptions): Promise<void>;
-  /** Whether the API server has the resource, for kinds of add-ons. */
+  /** Whether the API server knows the resource. Used to detect add-ons. */
   serves(resource: Resource): Promise<boolean>;
 }
 
-/** The caller of a client, with hooks for its writes. */
+/** The settings of one user of the client, and hooks that are called for each write. */
 export interface Binding {
   /** The default field manager. */
   readonly manager: string;
   readonly signal?: AbortSignal;
-  /** Refused reads, which are not repeated. */
+  /** A cache of forbidden reads, so that they are not repeated. */
   readonly forbiddenReads?: ForbiddenReads;
   /** Called before every try of a write; throws when nothing may be written any more. */
   readonly beforeWrite?: () => void;
@@ -110,7 +108,6 @@ const PAGE_OBJECTS = 500;
 const APPLY = 'application/apply-patch+yaml';
 const MERGE = 'application/merge-patch+json';
 
-/** The client of `binding` on `server`. */
 export function kubeClient(server: ApiServer, binding: Binding): KubeClient {
   return new BoundClient(server, binding);
 }
@@ -118,7 +115,7 @@ export function kubeClient(server: ApiServer, binding: Binding): KubeClient {
 class BoundClient implements KubeClient {
   readonly #server: ApiServer;
   readonly #binding: Binding;
-  /** The object that was last patched, or whose status was written. */
+  /** The last object that this client patched or wrote the status of. */
   #lastPatched: KubeObject | undefined;
 
   constructor(server: ApiServer, binding: Binding) {
@@ -174,7 +171,7 @@ class BoundClient implements KubeClient {
       contentType: APPLY,
       isRepeatable: true,
     };
-    // A dry run of a creation returns no version.
+    // A dry run that creates an object returns no resource version.
     if (dryRun) return (await this.#write('PATCH', change)) as T;
     const applied = await this.#change<T>(change);
     this.#binding.onWritten?.(resource, key, { object: applied });
@@ -315,7 +312,9 @@ function withQuery(path: string, query: Readonly<Record<string, string>>): strin
   return `${path}?${new URLSearchParams(query).toString()}`;
 }
 
-/** Sets a resource version that no object has: a creation ignores it, an update is refused. */
+/**
+ * Sets a resource version that no object has. The API server ignores it on create, but not on update.
+ */
 function withImpossibleVersion({ metadata, ...rest }: Desired): object {
   return { ...rest, metadata: { ...metadata, resourceVersion: '1' } };
 }
@@ -324,7 +323,7 @@ function isMissing(error: unknown): boolean {
   return error instanceof KubeError && error.status === 404;
 }
 
-/** Whether the UID did not match: a deletion has no other conflict. */
+/** Whether a deletion failed because the UID did not match. That is the only cause of a 409. */
 function isOtherUid(error: unknown): boolean {
   return error instanceof KubeError && error.status === 409;
 }

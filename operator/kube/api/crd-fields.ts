@@ -9,7 +9,7 @@ type Block = Readonly<Record<string, unknown>>;
 /** The path of the schemas, which every authenticated client may read. */
 export const OPENAPI_ROOT = '/openapi/v3';
 
-/** The path of the document with our kinds; it contains the hash of the document. */
+/** Finds the path of the OpenAPI document for our kinds. The path contains the document's hash. */
 export function findDocumentPath(root: object): string | undefined {
   const { [`apis/${OLDEST_API_VERSION}`]: entry } = blockIn(root, 'paths');
   const { serverRelativeURL: path } = blockOf(entry);
@@ -17,8 +17,8 @@ export function findDocumentPath(root: object): string | undefined {
 }
 
 /**
- * Missing fields by kind, only the outermost of nested ones. Kinds with complete CRDs are left out,
- * and so are kinds without a CRD, which cannot be listed either.
+ * Returns the missing fields by kind. If a missing field has nested fields, only the outer field is
+ * listed. Kinds with a complete CRD are omitted, and so are kinds without any CRD.
  */
 export function missingFields(document: object): ReadonlyMap<KindName, readonly string[]> {
   const schemas = Object.values(blockIn(blockIn(document, 'components'), 'schemas')).map(blockOf);

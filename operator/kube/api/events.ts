@@ -31,9 +31,9 @@ export interface Events {
 
 /** The source of the events. */
 export interface Reporter {
-  /** `REPORTING_CONTROLLER` */
+  /** Always `REPORTING_CONTROLLER`. */
   readonly controller: string;
-  /** Name of the pod. */
+  /** Name of the operator's pod. */
   readonly instance: string;
 }
 
@@ -82,7 +82,7 @@ export class EventRecorder implements Events {
     this.#flush = parts.clock.every(FLUSH_MS, () => this.#writeCounts());
   }
 
-  /** Number of events that were not written: too many, or refused. */
+  /** Number of events that were dropped because there were too many, or that were refused. */
   get lost(): number {
     return this.#lost;
   }
@@ -143,7 +143,7 @@ export class EventRecorder implements Events {
     }
   }
 
-  /** Writes one event after the other, in their order. */
+  /** Queues a write. Events are written one at a time, in order. */
   #write(write: () => Promise<void>): void {
     if (this.#writesWaiting >= WRITES_WAITING_MAX) {
       this.#lost++;
@@ -206,7 +206,7 @@ export class EventRecorder implements Events {
   }
 }
 
-/** The fields that a repetition changes. */
+/** The fields that are updated when an event repeats. */
 function newest({ message }: EventFacts, count: number, nowMs: number): object {
   const lastTimestamp = timeText(nowMs);
   return { message: message.slice(0, MESSAGE_CHARACTERS_MAX), count, lastTimestamp };

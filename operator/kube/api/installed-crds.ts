@@ -21,10 +21,7 @@ export interface CrdParts {
   readonly server: ApiServer;
 }
 
-/**
- * Reports the problem on all affected objects. Returns false if that is not possible yet; it is
- * then called again later.
- */
+/** Reports the problem on all affected objects. If it returns false, it is called again later. */
 export type ReportOldCrd = (kind: KindName, message: string) => boolean;
 
 const CHECK_MS = 60_000;
@@ -37,7 +34,7 @@ export class InstalledCrds {
   readonly #version: string;
   readonly #report: ReportOldCrd;
   #path: string | undefined;
-  /** By kind, what is wrong with its CRD. */
+  /** For each kind with an outdated CRD, a description of the problem. */
   #older: ReadonlyMap<KindName, string> = new Map();
   readonly #reported = new Set<KindName>();
 
@@ -52,7 +49,7 @@ export class InstalledCrds {
     return [...this.#older.values()];
   }
 
-  /** Resolves when `signal` is aborted; anything it throws is a bug. */
+  /** Resolves when `signal` is aborted. Any error that this method throws is a bug. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, random } = this.#parts;
     const isOver = (): boolean => signal.aborted;
@@ -61,7 +58,7 @@ export class InstalledCrds {
         await this.#check(signal);
       } catch (error) {
         if (isOver()) return;
-        // No answer, or no permission: the last result stays.
+        // Keep the last result if there is no answer or no permission.
         if (!(error instanceof KubeError)) throw error;
       }
       this.#reportAll();

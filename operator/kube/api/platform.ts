@@ -1,11 +1,11 @@
 /**
- * Finds out what kind of Kubernetes this is, and who signs its tokens; this needs no Role. The first
- * answer about the kind is kept for good, because a different answer would replace all pods.
+ * Detects the Kubernetes distribution and the issuer of its tokens. This needs no Role. The
+ * distribution is detected only once, because a different result would replace all pods.
  */
 import { KubeError } from '../errors.ts';
 import type { ApiServer } from './api-server.ts';
 
-/** Without a version, so that Kubernetes answers even while OpenShift's own API server is down. */
+/** The path has no version, so that Kubernetes answers even while OpenShift's API server is down. */
 const OPENSHIFT_GROUP = '/apis/security.openshift.io';
 
 export interface Platform {
@@ -36,7 +36,7 @@ async function readIssuer(
   const read = (path: string): Promise<Partial<Record<keyof TokenIssuer, unknown>>> =>
     server.call({ method: 'GET', path, isRepeatable: true, signal });
   const { issuer } = await read('/.well-known/openid-configuration');
-  // Not from `jwks_uri`, which may be a host that the operator cannot reach.
+  // Do not use `jwks_uri`, because the operator may be unable to reach that host.
   const { keys } = await read('/openid/v1/jwks');
   if (typeof issuer === 'string' && Array.isArray(keys) && keys.length > 0) return { issuer, keys };
   throw new KubeError('the API server names no issuer, or no keys', {

@@ -40,7 +40,7 @@ function parsed(request: Asked, body: string): unknown {
   }
 }
 
-/** `block`, if it is a Kubernetes object; otherwise throws. */
+/** Returns `block` if it is a Kubernetes object, and throws otherwise. */
 export function requireObject<T extends KubeObject>(request: Asked, block: object): T {
   if (!isKubeObject(block)) throw unreadable(request, 'is no object with a name and a version');
   // The API server has validated the rest of the object.
@@ -52,7 +52,7 @@ export interface Page<T> {
   readonly items: readonly T[];
 }
 
-/** `block`, if it is a list or a page of one; otherwise throws. */
+/** Returns `block` if it is a list or a page of a list, and throws otherwise. */
 export function requirePage<T extends KubeObject>(request: Asked, block: object): Page<T> {
   const { metadata, items } = block as { readonly metadata?: unknown; readonly items?: unknown };
   const { resourceVersion } = (metadata ?? {}) as { readonly resourceVersion?: unknown };
@@ -89,7 +89,7 @@ function isUndeclared({ path }: Asked, message: string): boolean {
   );
 }
 
-/** An `ERROR` event of a watch has a `Status` with the code that a request would have got. */
+/** Converts an `ERROR` event of a watch. The event contains a `Status` with an HTTP status code. */
 export function errorOfWatch(path: string, object: unknown): KubeError {
   const { code } = statusOf(JSON.stringify(object));
   const status = typeof code === 'number' ? code : 500;
@@ -99,7 +99,7 @@ export function errorOfWatch(path: string, object: unknown): KubeError {
   );
 }
 
-/** A proxy sends a status code without a `Status` object. */
+/** Derives a reason from the status code, because a proxy sends no `Status` object. */
 function reasonOf(status: number): string {
   const reasons: Readonly<Record<number, string>> = {
     401: 'Unauthorized',

@@ -18,11 +18,11 @@ import { KubeError, unlessBug } from '../errors.ts';
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
-  /** Including the query. */
+  /** The path, including the query string. */
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
-  /** The limit for the whole response; for a stream, for its start and then for each next line. */
+  /** Timeout for the whole response. For a stream, the timeout applies to the start and to each line. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -40,14 +40,14 @@ export interface Transport {
    */
   send(request: ApiRequest): Promise<ApiResponse>;
   /**
-   * Resolves when the server has ended the stream normally (status 200), or with the response that
-   * came instead. Errors of `onLine` are bugs and are not caught.
+   * Resolves when the server ends the stream normally (status 200), or sends an error response. Errors
+   * that `onLine` throws are bugs, and are not caught.
    */
   stream(request: ApiRequest, onLine: (line: string) => void): Promise<ApiResponse>;
   close(): void;
 }
 
-/** Larger responses are refused, because lists come in pages. */
+/** Larger responses are refused. They are not expected, because lists come in pages. */
 const BODY_BYTES_MAX = 128 * 1024 * 1024;
 /** etcd stores objects of up to 1.5 MiB; JSON may need more. */
 const LINE_CHARACTERS_MAX = 16 * 1024 * 1024;
@@ -70,7 +70,7 @@ export function httpTransport(
   };
 }
 
-/** Credentials are read from files, which may just be half written. */
+/** Reloads the credentials. This can fail, because their files may be only half written. */
 function renew(credentials: Credentials, { method, path }: ApiRequest): void {
   try {
     credentials.renew();
@@ -120,7 +120,7 @@ class Exchange {
       signal?.removeEventListener('abort', abort);
       this.#deadline.cancel();
       this.#isOver = true;
-      // Has no effect after a complete response: its connection is kept.
+      // After a complete response, this call has no effect and the connection stays open.
       this.#outgoing?.destroy();
     }
   }
@@ -233,8 +233,8 @@ function sentence(method: string, path: string): string {
 }
 
 /**
- * Checks headers, which come from files: Node would throw on an invalid character where nobody can
- * catch it.
+ * Checks the headers, which come from files. On an invalid character, Node would throw an error that
+ * cannot be caught.
  */
 function areSendable(headers: OutgoingHttpHeaders): boolean {
   return Object.entries(headers).every(

@@ -9,7 +9,7 @@ import type { Resource } from '../objects/resources.ts';
 export interface Cache<T extends KubeObject> {
   find(key: Key): Readonly<T> | undefined;
   all(namespace?: string): readonly T[];
-  /** The objects with an owner reference to `owner`. Only its namespace counts: others could forge one. */
+  /** The objects that `owner` owns. Other namespaces are ignored: they could forge the reference. */
   ownedBy(owner: Pick<KubeObject['metadata'], 'uid' | 'namespace'>): readonly T[];
   labelled(label: string, value: string): readonly T[];
   /** Whether a complete list has been received since the start. */

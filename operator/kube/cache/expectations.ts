@@ -1,12 +1,11 @@
 /**
- * Tracks which of our own writes are not in the caches yet, so that an old cache does not make the
+ * Tracks which of our own writes are not in the caches yet, so that a stale cache does not make the
  * operator act twice.
  *
- * A write is seen when the cache includes the resource version that the API server returned. A
- * reconcile begins only when all writes of the last one for that object are seen, so it reads what
- * it wrote. Nothing expires: a cache catches up with its next list at the latest. Memory is bounded
- * by the unseen writes: seen ones are removed when they are queried, and those of deleted writers
- * when the next writer is forgotten.
+ * A write is seen when the cache has reached the resource version that the API server returned. A
+ * reconcile begins only when all writes of the object's previous reconcile are seen. Nothing expires,
+ * because a cache catches up with its next list at the latest. Memory is bounded: seen writes are
+ * removed when they are queried. Those of deleted writers are removed by the next `forget`.
  */
 import { MANAGED_BY } from '../../../manifest/mod.ts';
 import type { Written } from '../api/client.ts';
@@ -16,7 +15,7 @@ import { MANAGED_BY_LABEL, type Resource } from '../objects/resources.ts';
 import type { Store } from './store.ts';
 
 export interface Expectations {
-  /** Whether the caches lack a write to this object. */
+  /** Whether one of our writes to this object is not in the caches yet. */
   isBehind(resource: Resource, key: Key): boolean;
   /** Throws a `BehindError` if `isBehind`. The reconcile is then repeated in 100 ms. */
   requireSeen(resource: Resource, key: Key): void;
@@ -42,7 +41,7 @@ export class WriteExpectations implements Expectations {
     this.#findStore = findStore;
   }
 
-  /** `writer` is the object whose reconcile has written. */
+  /** Records a write. `writer` is the object whose reconcile made the write. */
   note(writer: string, resource: Resource, key: Key, written: Written): void {
     if (this.#findStore(resource) === undefined) return;
     const { object } = written;
@@ -58,7 +57,7 @@ export class WriteExpectations implements Expectations {
     this.#written.set(writer, (this.#written.get(writer) ?? new Set()).add(id));
   }
 
-  /** Whether all writes of `writer` are seen. */
+  /** Whether all writes of `writer` have reached the caches. */
   isSettled(writer: string): boolean {
     const ids = this.#written.get(writer);
     if (ids === undefined) return true;
@@ -82,7 +81,6 @@ export class WriteExpectations implements Expectations {
     }
   }
 
-  /** Number of tracked objects. */
   get size(): number {
     return this.#expected.size;
   }
@@ -116,7 +114,7 @@ export class WriteExpectations implements Expectations {
   }
 }
 
-/** Objects without our label are in no cache, so their writes are never seen. */
+/** Whether a cache watches the object. Objects without our label may not be watched. */
 function isWatched(resource: Resource, { metadata }: KubeObject): boolean {
   return resource.watched !== 'managed' || metadata.labels?.[MANAGED_BY_LABEL] === MANAGED_BY;
 }

@@ -34,7 +34,7 @@ export type RestartCause =
   | 'too short';
 
 export interface ReflectorHooks {
-  /** Changes an object before it is stored; tests freeze it. */
+  /** Transforms an object before it is stored. Tests use this to freeze objects. */
   readonly keep?: (object: KubeObject) => KubeObject;
   readonly onList?: () => void;
   readonly onWatch?: () => void;
@@ -56,8 +56,8 @@ const RELIST_JITTER = 0.2;
 const SILENCE_MS = 150_000;
 const HEALTHY_MS = 120_000;
 /**
- * A watch that ends sooner without any event counts as a failure, so that watches are not repeated
- * without a delay.
+ * A watch that ends sooner than this without any event counts as a failure. This prevents a loop of
+ * watches without a delay.
  */
 const SHORT_MS = 1_000;
 const STALE_LISTS_MAX = 3;
@@ -96,7 +96,7 @@ export class Reflector {
     return this.#parts.clock.monotonicMs() - this.#lastEventMs;
   }
 
-  /** Resolves when `signal` is aborted, never before; anything it throws is a bug. */
+  /** Resolves only when `signal` is aborted. Any error that this method throws is a bug. */
   async run(signal: AbortSignal): Promise<void> {
     const isOver = (): boolean => signal.aborted;
     while (!isOver()) {
@@ -119,7 +119,7 @@ export class Reflector {
     }
   }
 
-  /** Requests a list if one is due, then one watch until it ends. */
+  /** Requests a list if a list is due, and then runs one watch until the watch ends. */
   async #follow(signal: AbortSignal): Promise<void> {
     const { clock } = this.#parts;
     if (this.#isListNeeded || clock.monotonicMs() >= this.#relistMs) await this.#list(signal);
@@ -151,7 +151,7 @@ export class Reflector {
     this.#store.replace(this.scope, items, version);
   }
 
-  /** Without `resourceVersion`, the server returns the newest state instead of a cached one. */
+  /** Omits `resourceVersion`, so that the server returns the newest state and not a cached state. */
   async #page(token: string, signal: AbortSignal): Promise<Page<KubeObject>> {
     const query = this.#query();
     query.set('limit', String(PAGE_OBJECTS));
@@ -159,7 +159,7 @@ export class Reflector {
     const asked = { method: 'GET', path: this.#path(query) } as const;
     const block = await this.#parts.server.call({
       ...asked,
-      // The caller decides what follows a failure.
+      // The caller decides whether to retry.
       isRepeatable: false,
       timeoutMs: LIST_TIMEOUT_MS,
       signal,
@@ -228,7 +228,7 @@ export class Reflector {
     this.#forgetOldFailures();
     this.#failures++;
     const cause = causeOf(error);
-    // After these errors the store may be wrong, and its version cannot be watched from.
+    // After these errors, list again: the store may be wrong, and no watch can resume from its version.
     if (cause === 'expired' || cause === 'malformed') this.#isListNeeded = true;
     this.#hooks.onRestart?.(cause);
     const delayMs = Math.max(backOffMs(random, BACK_OFF, this.#failures), error.retryAfterMs ?? 0);
@@ -280,12 +280,12 @@ function parseEvent(line: string): WatchEvent | undefined {
     const type = EVENT_TYPES.find((one) => one === event?.type);
     return type === undefined ? undefined : { type, object: event?.object };
   } catch {
-    // A truncated line of a broken connection, or the page of a proxy: reported as `malformed`.
+    // The line is truncated, or is a proxy's error page. The caller reports it as `malformed`.
     return undefined;
   }
 }
 
-/** Whether the object has a resource version, which is all that a bookmark has. */
+/** Whether the object has a resource version. A bookmark has no other content. */
 function hasVersion(
   value: unknown,
 ): value is { readonly metadata: { readonly resourceVersion: string } } {

@@ -6,7 +6,7 @@ import type { KubeObject } from '../objects/object.ts';
 
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Changes `object` itself, which was just parsed and is not shared yet. */
+/** Changes `object` in place. This is safe because it was just parsed and is not shared yet. */
 export function slimObject<T extends KubeObject>(object: T): T {
   const metadata = object.metadata as {
     managedFields?: unknown;

@@ -16,9 +16,9 @@ export const ALL: Scope = '';
 
 export interface Change<T extends KubeObject = KubeObject> {
   readonly kind: 'Added' | 'Modified' | 'Deleted';
-  /** For `Deleted`, the last known state. */
+  /** For `Deleted`, this is the last known state of the object. */
   readonly object: T;
-  /** For `Modified`. */
+  /** The previous state of the object. Set only for `Modified`. */
   readonly before?: T;
 }
 
@@ -27,10 +27,10 @@ export type OnChange<T extends KubeObject> = (change: Change<T>) => void;
 export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
   readonly #scopes: readonly Scope[];
   readonly #objects = new Map<string, T>();
-  /** By scope; absent until the first list. */
+  /** The resource version of each scope; absent until the scope's first list. */
   readonly #versions = new Map<Scope, string>();
   readonly #owners = new Index<T>(ownersOf);
-  /** By label; created when a label is first queried. */
+  /** An index for each label. It is created when the label is first queried. */
   readonly #labels = new Map<string, Index<T>>();
   readonly #onChange: OnChange<T>[] = [];
 
@@ -73,7 +73,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     return index.find(value);
   }
 
-  /** `onChange` is called after each change is stored, in their order. */
+  /** Registers `onChange`, which is called in order, after each change is stored. */
   observe(onChange: OnChange<T>): void {
     this.#onChange.push(onChange);
   }
@@ -84,7 +84,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     // Writes outside of the watched namespaces are never seen, so nobody should wait for them.
     if (!this.#scopes.includes(scope)) return true;
     const seen = this.#versions.get(scope);
-    // The versions cannot be compared: do not wait.
+    // If the versions cannot be compared, do not wait.
     return seen !== undefined && (includesVersion(seen, version) ?? true);
   }
 
@@ -102,7 +102,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     for (const item of items) this.#put(item);
   }
 
-  /** Applies one event of a watch; false when it is outdated. */
+  /** Applies one event of a watch. Returns false if the event is outdated. */
   apply(scope: Scope, kind: 'Put' | 'Gone', object: T): boolean {
     const { resourceVersion } = object.metadata;
     if (!this.#advance(scope, resourceVersion)) return false;
@@ -172,7 +172,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
   }
 }
 
-/** An index of objects by keys; an object may have any number of them. */
+/** Finds objects by key. An object may have any number of keys. */
 class Index<T extends KubeObject> {
   readonly #valuesOf: (object: T) => readonly string[];
   readonly #objects = new Map<string, Map<string, T>>();

@@ -12,7 +12,7 @@ import { Reflector, type ReflectorHooks, type ReflectorParts } from './reflector
 import { ALL, type Scope, Store } from './store.ts';
 
 export interface WatchOptions {
-  /** Empty for all namespaces, which needs a ClusterRole. */
+  /** The namespaces to watch. An empty list means all namespaces, which needs a ClusterRole. */
   readonly namespaces: readonly string[];
   /** By default, all watched resources of the table. */
   readonly watched?: readonly Resource[];
@@ -55,7 +55,7 @@ export class WatchedCaches implements Caches {
   of<T extends KubeObject>(resource: Resource): Cache<T> {
     const store = this.findStore(resource);
     assert(store !== undefined, `${resource.plural} to be watched; others are for the client`);
-    // The API server has validated objects of a resource.
+    // The cast is safe, because the API server has validated the objects.
     return store as unknown as Cache<T>;
   }
 

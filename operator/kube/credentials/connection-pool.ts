@@ -27,7 +27,7 @@ export class ConnectionPool {
     ) as AgentOptions;
     const material = canonicalHash(tls);
     if (this.#agent !== undefined && material === this.#material) return this.#agent;
-    // No limit: each watch and each worker uses at most one connection.
+    // Sockets need no limit, because each watch and each worker uses at most one connection.
     const shared = { keepAlive: true, scheduling: 'lifo' } as const;
     this.#agent = this.#isPlain ? new HttpAgent(shared) : new Agent({ ...shared, ...tls });
     this.#material = material;

@@ -3,17 +3,15 @@ import type { RequestOptions } from 'node:http';
 import type { Clock } from '../../../runtime/mod.ts';
 
 export interface Credentials {
-  /** Where the API server is, without a trailing slash. */
+  /** The URL of the API server, without a trailing slash. */
   readonly server: string;
-  /** What an authenticated request needs: headers, agent. */
+  /** Returns the headers and the HTTP agent for an authenticated request. */
   options(): Promise<RequestOptions>;
   /** Forgets tokens and certificates; the next request reads or asks for new ones. */
   renew(): void;
-  /** Closes all connections. */
   close(): void;
 }
 
-/** Credentials, and the default namespace. */
 export interface Identity {
   readonly credentials: Credentials;
   readonly namespace: string;

@@ -29,7 +29,7 @@ async function loadIdentity(file: string, sources: CredentialSources): Promise<I
       const message = `Cannot use the kubeconfig ${files.join()}: this needs Node 22.19 or newer, and is ${process.version}`;
       throw new CredentialsError('Unusable', message);
     }
-    // Loaded only when needed: its library takes more memory than the rest of the operator.
+    // Import on demand, because the kubeconfig library takes more memory than the rest of the operator.
     const { kubeconfigIdentity } = await import('./kubeconfig.ts');
     return kubeconfigIdentity(files);
   }

@@ -14,7 +14,7 @@ import { CredentialsError } from '../errors.ts';
 import { ConnectionPool } from './connection-pool.ts';
 import type { Identity } from './credentials.ts';
 
-/** Of several files, the first that defines a value wins, as with `kubectl`. */
+/** If several files define a value, the first file wins, as in `kubectl`. */
 export function kubeconfigIdentity(files: readonly string[]): Identity {
   let config = load(files);
   const server = requireServer(config, files);
@@ -41,7 +41,7 @@ export function kubeconfigIdentity(files: readonly string[]): Identity {
 function load(files: readonly string[]): KubeConfig {
   const all = files.filter((file) => files.length === 1 || !isEmpty(file)).map(loadOne);
   const merged = new KubeConfig();
-  // A search by name finds the first entry. The library's own merge prefers the last file.
+  // Concatenate the lists, so that the first file wins. The library's own merge prefers the last.
   merged.loadFromOptions({
     clusters: all.flatMap(({ clusters }) => clusters),
     users: all.flatMap(({ users }) => users),
@@ -56,7 +56,7 @@ function isEmpty(file: string): boolean {
   try {
     return !/^[ \t]*[^#\s]/m.test(readFileSync(file, 'utf8'));
   } catch {
-    // Loading the file reports the reason.
+    // The error is reported later, when the file is loaded.
     return false;
   }
 }
@@ -79,7 +79,7 @@ function reasonOf(error: unknown, file: string): string {
   if (code === 'ENOENT') return 'there is no such file';
   if (code === 'EISDIR') return 'it is a folder';
   if (code === 'EACCES') return 'we may not read it';
-  // The library throws this when the file is empty or no kubeconfig.
+  // The library throws a `TypeError` if the file is empty or is not a kubeconfig.
   if (name === 'TypeError') return 'it is no kubeconfig, as `kubectl config view` shows one';
   return message;
 }

@@ -1,4 +1,6 @@
-/** Delay of the event loop: a process whose event loop stood still must not keep the lease. */
+/**
+ * Measures the delay of the event loop. A process whose event loop was blocked must give up the lease.
+ */
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 
 const SAMPLE_MS = 1_000;

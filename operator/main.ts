@@ -40,19 +40,19 @@ export interface RoleKeys {
 }
 
 export interface OperatorOptions {
-  /** Version of this operator, which components run unless they name another one. */
+  /** The operator's version. Components run this version unless their spec names another. */
   readonly version: string;
-  /** The options of each role, for the keys in its file. */
+  /** The known options of each role, used to check the keys in the role's configuration file. */
   readonly keys: RoleKeys;
   /** The registry for the operator's metrics; a new one by default. */
   readonly registry?: MetricsRegistry;
 }
 
 export interface Operator extends AsyncDisposable {
-  /** Address of the management port, with the actual port. */
+  /** The address that the management server actually listens on. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** Rejects when the lease was lost: the process may not act any more and has to end. */
+  /** Rejects when the lease is lost. The process must then exit. */
   readonly ended: Promise<void>;
   /** Whether the caches are complete. The operator acts only while it also leads. */
   ready(): boolean;
@@ -113,7 +113,6 @@ export async function startOperator(
   };
 }
 
-/** The reconcilers of all kinds. */
 export function allReconcilers(keys: RoleKeys, config: OperatorConfig): readonly Reconciler[] {
   const { imageRepository: images, supervisedUpgrades: isSupervised, upgradePause } = config;
   const { upgradeWindow: window } = config;

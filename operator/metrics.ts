@@ -39,7 +39,7 @@ export const operatorMetrics = {
   ]),
   gantry_operator_watch_silence_seconds: gauge(
     'Time since the API server last sent anything about a resource.',
-    // Not `namespace`: Prometheus uses that label for the namespace of the operator.
+    // The label is `scope`, because Prometheus uses `namespace` for the operator's own namespace.
     ['resource', 'scope'],
   ),
   gantry_operator_api_request_duration_seconds: histogram(
@@ -56,7 +56,7 @@ export function operatorMeter(registry: MetricsRegistry) {
 
 export type OperatorMeter = ReturnType<typeof operatorMeter>;
 
-/** Counts the calls to the API server. */
+/** Records the number and duration of calls to the API server. */
 export function timeCalls(meter: OperatorMeter) {
   return (method: string, status: number, durationMs: number): void => {
     meter.gantry_operator_api_request_duration_seconds

@@ -1,4 +1,4 @@
-/** Loads the operator when it is started: `gantry operator --help` needs only its options. */
+/** Imports the operator only when it starts, because `gantry operator --help` needs just its options. */
 import type { Runtime } from '../runtime/mod.ts';
 import type { Operator, OperatorOptions } from './main.ts';
 import type { OperatorConfig } from './options.ts';

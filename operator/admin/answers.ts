@@ -76,7 +76,7 @@ function pendingOf(
   const count = (key: string): number => numberOf(state.get(key)) ?? 0;
   return {
     delayed,
-    // Messages in the timer wheel and on their way to it. POP's own records are not for consumers.
+    // Messages in the timer wheel or waiting to enter it, minus POP's internal records.
     timed: count('timerCongestNum') + count('timerOffsetBehind') - count('popTimerNotes'),
     popped: numberOf(state.get('popUnackedMessages')),
     transactions: numberOf(state.get('openTransactions')),

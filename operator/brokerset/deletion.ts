@@ -37,7 +37,7 @@ export async function releaseFromDrain(object: KubeObject, context: Context): Pr
   await setFinalizer(context, object, { ...finalizer, present: false });
 }
 
-/** Whether to skip the drain. If the spec is invalid, `brokerSet` is undefined and no drain is run. */
+/** Whether to delete the set without a drain. `brokerSet` is undefined if the spec is invalid. */
 export async function mayDeleteAtOnce(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,
@@ -48,7 +48,7 @@ export async function mayDeleteAtOnce(
   return !hasCluster(object, brokerSet, context) || (await losesBrokers(object, context));
 }
 
-/** Whether a set that is deleted without a drain must still wait for its tiered messages' deletion. */
+/** Whether a deletion without a drain must still wait until the tiered messages are deleted. */
 export async function awaitsDiscard(
   object: LiveBrokerSet,
   brokerSet: BrokerSet | undefined,

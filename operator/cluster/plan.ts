@@ -130,9 +130,7 @@ function specOf({ manifest }: Child): Spec {
   return manifest['spec'] as Spec;
 }
 
-/**
- * If `deletionPolicy` is `Delete`, a component's claims are deleted with it, unless its spec objects.
- */
+/** Applies `deletionPolicy: Delete` to a component's claims, unless its spec says to keep them. */
 function storageOf({ spec: { deletionPolicy } }: RocketMQCluster, spec: Spec): Spec {
   const storage = spec['storage'] as Spec | undefined;
   if (deletionPolicy !== 'Delete' || storage?.['ephemeral'] !== undefined) return {};
@@ -224,7 +222,7 @@ function withRelease(child: Child, release: Release): Child {
   return { ...child, manifest: { ...child.manifest, spec } };
 }
 
-/** Skips a component that is being upgraded, because the upgrade also brings the new templates. */
+/** Plans nothing during an upgrade, because the upgrade also brings the new templates. */
 function planTemplateRollout(
   { renewed }: Observed,
   applies: readonly ClusterAction[],

@@ -9,7 +9,7 @@ import { brokersDown, replicationAlerts } from './replication.ts';
 import type { AlertRule } from './rule.ts';
 import { siteAlerts, unlessStandby } from './sites.ts';
 
-/** `selector` selects the series, as from `seriesOf`. `closed` matches the groups that are meant to be read-only. */
+/** `selector` comes from `seriesOf`. `closed` is a regular expression for the read-only groups. */
 export function clusterAlerts(selector: string, closed?: string): AlertRule[] {
   return [
     ...serviceAlerts(selector, closed === undefined ? '' : `, pod!~"(${closed})-[0-9]+"`),
@@ -240,9 +240,9 @@ const trafficAlerts = (selector: string): AlertRule[] => [
 ];
 
 /**
- * `increase` would miss the first messages, because their series begins with them. Each broker is
- * compared with its own past: in a sum, the count of a master that is gone would hide those of the
- * next one. The past is the last known value, in case the broker did not answer at that time.
+ * Avoids `increase`, which would miss the first dead letters because they create the series. Each
+ * broker is compared with its own earlier value: in a sum, a lost master's count would hide the next
+ * master's count. The earlier value is the last known one, in case the broker did not answer then.
  */
 function newDeadLetters(selector: string): string {
   const series = `rocketmq_send_to_dlq_messages_total{${selector}}`;

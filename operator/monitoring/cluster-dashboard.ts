@@ -1,6 +1,6 @@
 /**
- * The dashboard of a cluster: traffic, lag, replication, latency and disks. One dashboard lets its reader choose
- * a cluster; a cluster can also have its own.
+ * The Grafana dashboard of a cluster: traffic, lag, replication, latency and disks. One variant lets
+ * the viewer choose the cluster. The other variant is fixed to one cluster.
  */
 
 import { createHash } from 'node:crypto';
@@ -38,7 +38,7 @@ export const clusterDashboard: Dashboard = {
 /** Grafana's limit. */
 const UID_CHARACTERS_MAX = 40;
 
-/** The dashboard of one cluster; several may be in the same Grafana. */
+/** The dashboard that is fixed to one cluster. One Grafana may have several of these. */
 export function dashboardOf(cluster: MonitoredCluster): Dashboard {
   const { namespace, name } = cluster;
   const digest = createHash('sha256').update(`${namespace}/${name}`).digest('hex');
@@ -53,7 +53,6 @@ export function dashboardOf(cluster: MonitoredCluster): Dashboard {
 
 type Row = Dashboard['rows'][number];
 
-/** `selector` selects the series. */
 function rowsOf(selector: string): Row[] {
   return [
     overview(selector),

@@ -17,7 +17,7 @@ type Unit =
 
 export interface Query {
   readonly expr: string;
-  /** Name of a line; `{{pod}}` and the like are filled in. */
+  /** The name of a line in the graph. Placeholders such as `{{pod}}` are filled in. */
   readonly legend: string;
 }
 
@@ -35,7 +35,7 @@ export interface Panel {
 export interface Variable {
   readonly name: string;
   readonly label: string;
-  /** Query for its values: `label_values(metric{…}, label)`. */
+  /** The query for the variable's values: `label_values(metric{…}, label)`. */
   readonly query: string;
 }
 
@@ -95,7 +95,7 @@ function formatVariable({ name, label, query }: Variable): object {
   };
 }
 
-/** From left to right; a panel that does not fit begins a new line. */
+/** Places the panels from left to right. A panel that does not fit starts a new line. */
 function placed({ rows }: Dashboard): object[] {
   const panels: object[] = [];
   let y = 0;

@@ -54,7 +54,7 @@ export function podMonitor(cluster: Cluster): PodMonitor {
     scheme: 'https',
     tlsConfig: { ca: { configMap: { name, key: 'ca.crt' } }, serverName },
   };
-  // While `tls` is Permissive, some pods may not have a certificate yet.
+  // Use HTTPS only if `tls` is enforced. While it is Permissive, some pods may lack a certificate.
   const isEnforced = cluster.spec?.tls?.mode === 'Enforcing';
   const endpoint = { port: PORT, relabelings: relabelings(), ...(isEnforced && https) };
   return {

@@ -45,7 +45,7 @@ export const operatorAlerts: readonly AlertRule[] = [
     alert: 'GantryReconcileStuck',
     severity: 'warning',
     expr: 'max by (namespace, job, name) (workqueue_longest_running_processor_seconds{component="operator"}) > 180',
-    // After five minutes the process is restarted, and the series begins anew.
+    // Keep this short: the process is restarted after five minutes, which resets the series.
     for: '1m',
     summary: 'A reconcile of {{ $labels.name }} does not end.',
     description: 'Its deadline is two minutes. The log has the object; a restart is harmless.',
@@ -104,7 +104,7 @@ export const operatorAlerts: readonly AlertRule[] = [
       'Look at the API server, and at network policies between the two. A restart of the operator opens new connections.',
   },
   {
-    // With Roles only, some reads are refused by design; a refused watch shows as silent.
+    // Ignores reads, which namespaced Roles refuse by design. A refused watch shows as a silent watch.
     alert: 'GantryOperatorForbidden',
     severity: 'warning',
     expr: 'sum by (namespace, job, method) (rate(gantry_operator_api_request_duration_seconds_count{method!="GET", code=~"401|403"}[10m])) > 0',

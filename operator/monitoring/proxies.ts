@@ -2,13 +2,13 @@
 import type { Dashboard, Panel } from './dashboard.ts';
 import type { AlertRule } from './rule.ts';
 
-/** Healthy clients get these codes all the time, such as for a receive without messages. */
+/** Excludes codes that healthy clients get all the time, e.g. when a receive finds no messages. */
 const ERRORS =
   'code!~"OK|CANCELLED|(MESSAGE|PULL|QUERY)_NOT_FOUND|PULL_RETRY_IMMEDIATELY|POLLING_TIMEOUT|TOPIC_NOT_EXIST"';
 /** Errors that are not the fault of the client. */
 const SERVER_ERRORS =
   'code=~"INTERNAL_SERVER_ERROR|SYSTEM_ERROR|(PROXY|.*_PERSISTENCE|FLUSH_.*)_TIMEOUT|.*_NOT_AVAILABLE"';
-/** These calls stay open for long on purpose. */
+/** Excludes calls that stay open for a long time on purpose. */
 const SHORT_CALLS =
   'method!~"ReceiveMessage|http.receive|Telemetry|.*PULL_MESSAGE|POP_MESSAGE|NOTIFICATION"';
 

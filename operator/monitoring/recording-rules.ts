@@ -4,16 +4,13 @@ import type { RecordingRule } from './rule.ts';
 
 const byCluster = 'sum by (namespace, gantry_cluster)';
 
-/**
- * The rate of each series of messages that come into topics of users. A transaction is counted there
- * only by its commit.
- */
+/** The rate of messages that enter user topics. A transactional message counts only when committed. */
 export function incoming(selector: string): string {
   const sent = `rate(rocketmq_messages_in_total{${selector}, is_system="false"}[5m])`;
   return `${sent} or rate(rocketmq_commit_messages_total{${selector}}[5m])`;
 }
 
-/** `selector` selects the series, as from `seriesOf`. */
+/** `selector` selects the series of a cluster, and comes from `seriesOf`. */
 export function recordingRules(selector: string): RecordingRule[] {
   const users = `{${selector}, is_system="false"}`;
   const lag = (metric: string): string =>

@@ -25,7 +25,7 @@ export function replicationRules(
   const highest = (metric: string): string => `max by (${GROUP}) (${metric}{${selector}})`;
   return [
     {
-      // The controllers also know groups without pods. Without a leader, the brokers' metric counts.
+      // Prefers the controllers' metric, which also covers groups without pods, to the brokers' metric.
       record: 'gantry:group_has_master:max',
       expr: `${highest('gantry_controller_group_has_master')} or ${highest('gantry_broker_master')}`,
     },
@@ -39,7 +39,7 @@ export function replicationRules(
   ];
 }
 
-/** Only the spec knows of a broker that has never started, such as one that fits on no node. */
+/** Prefers the spec's number, because controllers do not know a broker that has never started. */
 function wantedReplicas(selector: string, { names, replicas }: WantedGroups): string {
   const groups = `{${selector}, broker_group=~"${names}"}`;
   return replicas === undefined
@@ -47,10 +47,10 @@ function wantedReplicas(selector: string, { names, replicas }: WantedGroups): st
     : `0 * gantry:group_has_master:max${groups} + ${replicas}`;
 }
 
-/** Brokers that do not answer, in groups that still have a master or in groups without one. */
+/** Selects the brokers that do not answer, either in groups with a master or in groups without. */
 export function brokersDown(selector: string, group: 'withMaster' | 'withoutMaster'): string {
   const down = `up{${selector}, component="broker"} == 0`;
-  // `up` has no label for the group. A pod is named after its group, with a number.
+  // `up` has no group label, so derive the group from the pod's name, which is `GROUP-NUMBER`.
   const named = `label_replace(${down}, "broker_group", "$1", "pod", "(.+)-[0-9]+")`;
   const served = `${named} and on (${GROUP}) gantry:group_has_master:max{${selector}} == 1`;
   return `${down} ${group === 'withMaster' ? 'and' : 'unless'} on (${CLUSTER}, pod) (${served})`;
@@ -205,7 +205,7 @@ export function replicationRow(selector: string): Dashboard['rows'][number] {
   };
 }
 
-/** Rounded, because `increase` estimates what happened at the ends of its range. */
+/** Rounds the count, because `increase` extrapolates at both ends of its range. */
 function elections(selector: string, range: string, ...matchers: readonly string[]): string {
   const series = `gantry_controller_group_elections_total{${[selector, ...matchers].join(', ')}}`;
   return `round(sum by (${GROUP}) (increase(${series}[${range}])))`;

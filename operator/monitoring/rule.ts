@@ -1,6 +1,6 @@
 /** Rules of Prometheus: recording rules and alerts. */
 
-/** Computes a series from others, so that dashboards and alerts are cheap and agree. */
+/** Precomputes a series, so that dashboards and alerts are cheap and show the same numbers. */
 export interface RecordingRule {
   readonly record: `gantry:${string}`;
   readonly expr: string;
@@ -21,7 +21,7 @@ export interface AlertRule {
   readonly action: string;
 }
 
-/** The page with what to do, a heading for each alert. */
+/** The documentation page that says what to do. It has a heading for each alert. */
 export const ALERTS_PAGE = 'docs/reference/alerts.md';
 
 export interface RuleGroup {
@@ -29,7 +29,7 @@ export interface RuleGroup {
   readonly rules: readonly (RecordingRule | AlertRule)[];
 }
 
-/** The group as Prometheus reads it. */
+/** Converts the group to the format of a Prometheus rule file. */
 export function formatGroup({ name, rules }: RuleGroup): object {
   return { name, rules: rules.map((rule) => ('alert' in rule ? formatAlert(rule) : rule)) };
 }

@@ -10,7 +10,7 @@ export const siteAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryStandbyBehind',
     severity: 'warning',
-    // Only a recent copy keeps the alert silent, so the alert also fires if the lag is unknown.
+    // Fires unless the lag is known to be small, so it also fires if the lag is unknown.
     expr: `${groupsIn('.+', selector)} unless on (${GROUP}) gantry_standby_lag_seconds{${selector}} < 60`,
     for: '3m',
     summary: 'The standby of {{ $labels.broker_group }} is not current.',
@@ -41,7 +41,7 @@ export const siteAlerts = (selector: string): AlertRule[] => [
   },
 ];
 
-/** `series`, unless the cluster is a standby. The primary has the same alerts about consumers. */
+/** Drops `series` at a standby, because the primary raises the same alerts about consumers. */
 export function unlessStandby(series: string, selector: string): string {
   const standby = `${groupsIn('standby', selector)} unless on (${CLUSTER}) ${groupsIn('primary', selector)}`;
   return `${series} unless on (${CLUSTER}) (${standby})`;

@@ -14,7 +14,7 @@ import { tieringAlerts } from './tiering.ts';
 
 const ANY_GROUPS: readonly WantedGroups[] = [{ names: '.+' }];
 
-/** Names of groups need to be unique only within a rule file, and each cluster has its own. */
+/** The rule groups of one cluster. Their names need not be unique across clusters' rule files. */
 export function clusterRules(
   cluster: MonitoredCluster,
   wanted = ANY_GROUPS,

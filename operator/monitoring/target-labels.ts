@@ -4,13 +4,13 @@
  */
 import { labels } from '../../manifest/mod.ts';
 
-/** Label of the series, and the label of the pod that it is taken from. */
+/** Maps each label of a series to the pod label that provides its value. */
 export const TARGET_LABELS = {
   component: labels.component.name,
   gantry_cluster: labels.cluster.name,
 } as const;
 
-/** In the format of a PodMonitor. */
+/** Returns `TARGET_LABELS` as the relabelings of a PodMonitor. */
 export function relabelings(): object[] {
   return Object.entries(TARGET_LABELS).map(([target, label]) => ({
     sourceLabels: [`__meta_kubernetes_pod_label_${label.replaceAll(/[^\w]/g, '_')}`],
@@ -18,14 +18,13 @@ export function relabelings(): object[] {
   }));
 }
 
-/** A `RocketMQCluster`. */
 export interface MonitoredCluster {
   readonly namespace: string;
   readonly name: string;
 }
 
 /**
- * Selects the series of one cluster. Every selector in its rules has it, because one Prometheus may
+ * The selector for the series of one cluster. Every rule must use it, because one Prometheus may
  * evaluate the rules of several clusters.
  */
 export function seriesOf({ namespace, name }: MonitoredCluster): string {

@@ -1,4 +1,4 @@
-/** The alert and the panels about tenants. Each master shows the use in the whole cluster. */
+/** The alert and the panels about tenants. Each master reports the usage of the whole cluster. */
 import type { Dashboard } from './dashboard.ts';
 import type { AlertRule } from './rule.ts';
 

@@ -1,6 +1,6 @@
 /**
- * `NameServer`: one StatefulSet whose pods are independent name servers. Brokers register all their
- * data again, so a pod may be replaced whenever another one answers.
+ * `NameServer`: one StatefulSet whose pods are independent name servers. A pod may be replaced whenever
+ * another pod answers, because brokers register all their data again.
  */
 import {
   type KeyTable,
@@ -30,7 +30,7 @@ type LiveNameServer = LiveServers<NameServerStatus>;
 
 const component = 'nameserver';
 
-/** `images`: the repository of images that no manifest names. */
+/** `images` is the image repository to use if a manifest names no image. */
 export function nameServerReconciler(
   keys: KeyTable,
   images = 'gantry',
@@ -111,16 +111,16 @@ const kind: WorkloadKind<
 const WAIT_FOR_BROKERS = { needWaitForService: 'true', waitSecondsForService: '5' };
 
 /**
- * While another name server can answer, a new pod is not ready and serves no routes until the brokers
- * have registered. Consumers would give up the queues that an incomplete route lacks.
+ * If there are several name servers, a new pod waits for the brokers to register before it is ready and
+ * serves routes. Otherwise consumers would give up the queues that an incomplete route lacks.
  */
 function propertiesOf({ spec }: NameServer): Record<string, string> {
-  // Users who have set the flag themselves expect its default time.
+  // If users have set `needWaitForService` themselves, do not override its default waiting time.
   const isWaiting = spec.replicas > 1 && spec.config['needWaitForService'] === undefined;
   return { ...(isWaiting && WAIT_FOR_BROKERS), ...nameServerProperties(spec) };
 }
 
-/** With several name servers, clients use another one while a pod is replaced. */
+/** Only a single name server is a risk. Otherwise clients use another while a pod is replaced. */
 function isRisky({ manifest }: ObservedServers<NameServer>): boolean {
   return manifest.spec.replicas === 1;
 }

@@ -9,7 +9,7 @@ import {
 import { formatAddress } from '../../runtime/mod.ts';
 import { findLoadBalancer, type LiveService } from '../workload/services.ts';
 
-/** `node` is the address of any node: a node port is open on all of them. */
+/** `node` is the address of any node, because a node port is open on all nodes. */
 export function endpointsOf(
   proxy: Proxy,
   services: readonly LiveService[],

@@ -47,7 +47,7 @@ export interface Observed {
   readonly version: string;
 }
 
-/** Unlike a StatefulSet, a Deployment leaves evicted pods behind. */
+/** The phases of ended pods. Unlike a StatefulSet, a Deployment leaves evicted pods behind. */
 const ENDED: readonly unknown[] = ['Failed', 'Succeeded'];
 
 export async function observe(

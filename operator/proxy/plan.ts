@@ -13,7 +13,7 @@ export interface Plan {
   readonly objects: readonly Rendered[];
   readonly refusedKeys: ReadonlyMap<string, string>;
   readonly isPaused: boolean;
-  /** Whether a new pod template is held back, for a pause or until the turn of its cluster. */
+  /** Whether a new pod template is held back, because of a pause or a staged operator upgrade. */
   readonly isHeld: boolean;
 }
 

@@ -26,7 +26,7 @@ import { type LiveProxy, observe } from './observe.ts';
 import { planProxy } from './plan.ts';
 import { isUpToDate, proxyStatus } from './status.ts';
 
-/** `images`: the repository of images that no manifest names. */
+/** `images` is the image repository to use if a manifest names no image. */
 export function proxyReconciler(keys: KeyTable, images = 'gantry'): Reconciler<LiveProxy> {
   const served = new ServedKinds();
   return {
@@ -47,7 +47,7 @@ export function proxyReconciler(keys: KeyTable, images = 'gantry'): Reconciler<L
   };
 }
 
-/** The addresses of the name servers are in the file of the proxies. */
+/** Watches the name servers, because the proxies' configuration file contains their addresses. */
 const followNameServers: Follow = {
   resource: resources.nameServers,
   matter: ({ spec }) => spec,

@@ -32,7 +32,7 @@ export function proxyStatus(
   const { generation } = findings;
   const stuck = findStall(observed, plan, findings);
   const stalled = stuck ?? findRefusedRoute(routes);
-  // A refused route does not stop a rolling update, and the cluster must learn when the update ends.
+  // Report the work even if a route is refused. The cluster must learn when a rolling update ends.
   const work =
     stuck === undefined && !plan.isPaused
       ? (findWork(observed, findings) ?? findWaitingRoute(routes))
@@ -41,7 +41,7 @@ export function proxyStatus(
   const paused = pausedCondition({ stuck: undefined, outdated: [], gates: [] }, plan.isPaused);
   const conditions = [ready, work, stalled, paused].filter((one) => one !== undefined);
   const targetVersion = manifest.spec.version ?? version;
-  // A cluster has a version only while each of its components has one.
+  // Report a version even without pods. The cluster has a version only if all components have one.
   const running = manifest.spec.replicas === 0 ? targetVersion : commonVersion(pods);
   return {
     observedGeneration: generation,
@@ -72,7 +72,7 @@ function findStall(
   findings: Findings,
 ): StatedCondition | undefined {
   const { isSeen, failure = '' } = rolloutOf(observed);
-  // Right after a change, the troubles of pods may be those of the former template.
+  // Ignore pod problems right after a change, because they may come from the previous template.
   const isCurrent = isSeen && findings.unsettled.length === 0;
   const problem = isCurrent ? creationProblem(failure) : undefined;
   const starting = isCurrent ? observed.pods.filter(({ isReady }) => !isReady) : [];

@@ -11,21 +11,21 @@ import type { SecretContent } from './secret.ts';
 type Data = SecretContent['data'];
 
 const VALID_DAYS = { authority: 3650, server: 365 };
-/** A certificate is renewed when this share of its life is left. */
+/** A certificate is renewed when this fraction of its lifetime is left. */
 const RENEWAL_SHARE = 1 / 3;
-/** A certificate that expires within this time is replaced without waiting for the overlap. */
+/** A certificate that expires within this time is replaced even if its new CA is not trusted yet. */
 const LAST_MOMENT_MS = 600_000;
 
 export interface IssuerFacts {
   readonly names: readonly string[];
-  /** The value of the annotation that asks for a new authority. */
+  /** The value of the annotation that asks for a new CA. */
   readonly request: string | undefined;
-  /** The authority to use, instead of generated ones. */
+  /** A CA to use instead of a generated CA. */
   readonly given?: KeyPair | undefined;
   readonly nowMs: number;
 }
 
-/** The next content of the Secret with the operator's authority and its newest certificate. */
+/** Computes the next content of the Secret that holds the operator's CA and the newest certificate. */
 export function nextOffer(present: SecretContent | undefined, facts: IssuerFacts): SecretContent {
   const { names, request, given, nowMs } = facts;
   const { data = {}, replacedFor } = present ?? {};
@@ -34,7 +34,7 @@ export function nextOffer(present: SecretContent | undefined, facts: IssuerFacts
   const keepsAuthority = given
     ? given.cert === authority.cert
     : !isAsked && isFresh(authority, [], nowMs);
-  // Some clients look up an authority by its name alone.
+  // Give each CA a unique name, because some clients look up a CA by its name alone.
   const commonName = `Gantry authority ${new Date(nowMs).toISOString()}`;
   const issuer = keepsAuthority
     ? authority
@@ -55,7 +55,7 @@ export function nextOffer(present: SecretContent | undefined, facts: IssuerFacts
   };
 }
 
-/** Undefined unless `ca.crt` is a valid root authority that `makeCertificate` can use, and `ca.key` its key. */
+/** Returns the CA if `ca.crt` is a valid root that `makeCertificate` can use, and `ca.key` matches. */
 export function findAuthority(data: Data, nowMs: number): KeyPair | undefined {
   const pair = pairIn(data, 'ca');
   const [root] = certificatesIn(pair.cert);
@@ -84,7 +84,7 @@ export function whyUnusable(data: Data, serverName: string, nowMs: number): stri
   return invalid && `a certificate is valid only from ${invalid.validFrom} to ${invalid.validTo}`;
 }
 
-/** When the certificate or one of its authorities expires; undefined if it is not trusted at all. */
+/** When the certificate or one of its CAs expires; undefined if the certificate is not trusted. */
 export function expiryMsOf(data: Data): number | undefined {
   const path = pathOf(certificatesIn(data['tls.crt']), certificatesIn(data['ca.crt']));
   return path && Math.min(...path.map(endOf));
@@ -111,11 +111,11 @@ export function nextMounted(
   const retiring =
     trusted.length > offered.length ? retirement(present, offered, facts) : undefined;
   if (retiring === undefined) return mounted(offer, offered);
-  // If several authorities have the same name and no key ids, OpenSSL tries only the first.
+  // List the new CAs first. Of several CAs with one name and no key ids, OpenSSL tries only the first.
   return mounted(offer, [...new Set([...offered, ...trusted])], retiring);
 }
 
-/** Former authorities stay trusted for one step after their last use. Undefined after that step. */
+/** Keeps old CAs trusted for one rotation step after their last use. Returns undefined after that. */
 function retirement(
   { data, rotation }: SecretContent,
   offered: readonly string[],

@@ -11,13 +11,13 @@ export interface Passwords {
 
 export interface PasswordFacts extends RotationFacts {
   readonly username: string;
-  /** The value of the annotation that asks for a replacement. */
+  /** The value of the annotation that asks for a new password. */
   readonly request: string | undefined;
   /** The password to change to, instead of a generated one. */
   readonly given?: string | undefined;
 }
 
-/** Undefined if there is no password. A line end after a password is ignored, as servers do. */
+/** Returns undefined if there is no password. Like the servers, ignores a trailing line break. */
 export function passwordsIn(secret: SecretContent | undefined): Passwords | undefined {
   const [password = '', otherPassword = ''] = ['password', 'otherPassword'].map((key) =>
     secret?.data[key]?.replace(/\r?\n$/, ''),

@@ -1,6 +1,6 @@
 /**
- * The steps in which a password or an authority is replaced, so that no caller is refused: first all
- * servers learn the new one, then callers change to it, and then the old one is dropped. Pure.
+ * The steps that replace a password or a CA without refusing any caller. First all servers learn the
+ * new credential, then callers switch to it, and then the old credential is dropped. Pure.
  */
 import { timeText } from '../kube/mod.ts';
 
@@ -9,13 +9,13 @@ export interface Rotation {
   readonly sinceMs: number;
 }
 
-/** How long each step lasts at least. */
+/** The minimum duration of each step. */
 export type StepDurations = Readonly<Record<Rotation['step'], number>>;
 
 export interface RotationFacts {
   readonly nowMs: number;
   readonly durations: StepDurations;
-  /** Whether all servers run, so that they have read what was published. */
+  /** Whether all servers are running, and so have read the published Secrets. */
   readonly isHealthy: boolean;
 }
 
@@ -34,14 +34,13 @@ export function parseRotation(text = ''): Rotation | undefined {
   return isValid ? { step, sinceMs } : undefined;
 }
 
-/** The rotation as a field of a status. */
 export function rotationStatus(rotation: Rotation | undefined, durations: StepDurations) {
   if (rotation === undefined) return {};
   const { step, sinceMs } = rotation;
   return { rotation: { step, until: timeText(sinceMs + durations[step]) } };
 }
 
-/** When to look again: at the end of the step, and every few seconds while it is overdue. */
+/** The time until the next check: the end of the step, or a few seconds if the step is overdue. */
 export function msUntilNextStep(rotation: Rotation | undefined, facts: RotationFacts): number {
   if (rotation === undefined) return Infinity;
   const leftMs = rotation.sinceMs + facts.durations[rotation.step] - facts.nowMs;

@@ -71,8 +71,8 @@ export async function updateSecret<Next extends SecretContent | undefined>(
 }
 
 /**
- * Like `updateSecret`, for a Secret whose content running servers depend on. A second Secret has a
- * copy, so that a deleted Secret comes back as it was, also in the middle of a rotation.
+ * Like `updateSecret`, but keeps a copy in a second Secret, because running servers depend on the
+ * content. A deleted Secret is restored from the copy, even in the middle of a rotation.
  */
 export async function updateSecretWithCopy<Next extends SecretContent | undefined>(
   context: Reader & Pick<Context, 'events'>,
@@ -87,7 +87,7 @@ export async function updateSecretWithCopy<Next extends SecretContent | undefine
   return wanted;
 }
 
-/** Only our own Secrets are cached. */
+/** Falls back to the API server, because only our own Secrets are cached. */
 async function findLive(
   { caches, client, expectations }: Reader,
   key: Key,
@@ -99,7 +99,9 @@ async function findLive(
   );
 }
 
-/** A Secret of ours that has lost its owner, as after a restore from a backup, is adopted. */
+/**
+ * Throws if the Secret is somebody else's. Our own Secret without an owner (e.g. restored) is adopted.
+ */
 function refuseForeign(owner: KubeObject, live: KubeObject): void {
   const other = controllerOf(live);
   const isOfOther =
@@ -124,7 +126,7 @@ function annotationsOf({ rotation, replacedFor }: SecretContent): Record<string,
   };
 }
 
-/** Keys that others have added do not count, so an unused key of ours must be written as empty. */
+/** Ignores keys that are not in `wanted`. So to clear one of our keys, write it as empty. */
 function isSame(present: SecretContent, wanted: SecretContent): boolean {
   return (
     JSON.stringify(annotationsOf(present)) === JSON.stringify(annotationsOf(wanted)) &&

@@ -1,4 +1,4 @@
-/** The operator calls the servers of a cluster as they call each other, with the same Secrets. */
+/** Lets the operator call a cluster's servers with the same Secrets that the servers use themselves. */
 import { roleCredentials } from '../../client/mod.ts';
 import { callTlsOf, type SecuritySpec } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
@@ -7,8 +7,8 @@ import { passwordsIn } from './passwords.ts';
 import { findSecret } from './secret.ts';
 
 /**
- * `context` with access to servers that have `spec`. While a Secret is missing or unusable, the
- * calls are neither encrypted nor signed, so closed servers do not answer them.
+ * Returns `context` with the credentials for servers that have `spec`. While a Secret is missing or
+ * unusable, calls are neither encrypted nor signed, so secured servers do not answer them.
  */
 export async function signedIn(
   context: Context,

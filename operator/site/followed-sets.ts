@@ -1,7 +1,7 @@
 /**
- * The cluster with a second site, as its components get it. Groups of the primary that fit no broker
- * set get an extra set with the settings of the first set. The extra set has `groups: 0`, and stays
- * while it follows any group, even after `site` is removed. Pure.
+ * Computes the cluster spec that the components get if there is a second site. Groups of the primary
+ * that fit no broker set go into an extra set with the settings of the first set. The extra set has
+ * `groups: 0`, and stays while it follows any group, even after `site` is removed. Pure.
  */
 import type {
   BrokerSetSpec,
@@ -44,7 +44,7 @@ export function withFollowedSets(
     }
   }
   if (site === undefined) return { ...cluster, spec: { ...spec, brokerSets: all } };
-  // An edit of `primary` must change no set: that would also replace pods that wait for an upgrade.
+  // Keep the original `primary`. Changing the sets would also replace pods that wait for an upgrade.
   const began = sets.find((set) => set.spec.site !== undefined)?.spec.site;
   const first = began && (began.startAsStandby ? site.other.name : site.name);
   return {

@@ -27,9 +27,9 @@ import { type LiveConfigMap, propertiesIn } from '../workload/observe.ts';
 import { splitGroupName } from './roles.ts';
 import { findStranded, isSwitchoverDue, siteStatusOf, withFewWrites } from './status.ts';
 
-/** A change of roles changes no object of Kubernetes. */
+/** Site roles are polled, because a change of roles changes no Kubernetes object. */
 export const SITE_POLL_MS = 3000;
-/** Further new groups are found by the next reconcile. */
+/** Maximum number of groups that one reconcile probes. The next reconcile finds the rest. */
 const PROBES_MAX = 64;
 
 interface LiveCluster extends KubeObject {
@@ -82,7 +82,7 @@ export async function keepSite(
   return withFewWrites({ ...seen.status, newGroups }, object.status?.site);
 }
 
-/** Call it after the status is written. */
+/** Records the events about the sites. Call this after the status is written. */
 export function reportSite(
   object: LiveCluster,
   now: SiteStatus | undefined,
@@ -106,7 +106,7 @@ export function reportSite(
   }
 }
 
-/** All servers share `tls` and `auth`, and the name servers exist first. */
+/** Uses the name servers' `tls` and `auth`, because all servers share them and these exist first. */
 function signedInAsServers({ metadata }: RocketMQCluster, context: Context): Promise<Context> {
   const live = context.caches.of(resources.nameServers).find(metadata);
   const read = live && readObject('NameServer', live);
@@ -117,7 +117,7 @@ function signedInAsServers({ metadata }: RocketMQCluster, context: Context): Pro
   );
 }
 
-/** A lost site may be created again from a manifest that still calls it the primary. */
+/** Whether the other site has messages. A recreated site's manifest may wrongly call it the primary. */
 async function hasOtherLog(
   { metadata, spec }: RocketMQCluster,
   { other }: SiteSpec,
@@ -156,7 +156,7 @@ function ownGroupsOf({ metadata }: LiveCluster, { caches }: Context) {
     });
 }
 
-/** A stored status has no empty lists. */
+/** The API server drops empty lists, so `members` may be missing. */
 type StoredGroup = Pick<GroupStatus, 'name'> & Partial<Pick<GroupStatus, 'members'>>;
 
 function silentGroup({ name }: { readonly name: string }): SiteGroup {
@@ -175,7 +175,7 @@ async function changeRole(
   const approved = listedNames(object.metadata.annotations?.[annotations.approve.name]);
   let answer: ChangeAnswer | undefined;
   if (promotion !== undefined && approved.has(promotion.approve)) {
-    // Report first: after an interrupted promotion, nobody could tell what was given up.
+    // Report before promoting. After an interrupted promotion, nobody could tell what was lost.
     tell('Promoting', `As approved, ${spec.name} is promoted and loses this. ${promotion.loses}`);
     answer = await access.promote(brokers, findStranded(groups), signal);
   } else if (isSwitchoverDue(spec, status)) {
@@ -194,7 +194,7 @@ async function changeRole(
   return true;
 }
 
-/** The other site's list of groups may be old, so each group must answer for itself. */
+/** Asks each new group directly, because the other site's list of groups may be outdated. */
 async function findNewGroups(
   { groups, status }: Seen,
   { spec: { other }, context, brokers }: Keeping,

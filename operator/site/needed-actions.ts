@@ -1,7 +1,7 @@
 /** What a person has to do about the two sites, for the condition `NeedsAction`. Pure. */
 import type { SiteStatus } from '../../manifest/mod.ts';
 
-/** A switchover has finished or failed within this time. */
+/** A switchover is expected to finish or fail within this time. */
 const MIXED_MS_MAX = 30_000;
 
 export const LOST_ADVICE =

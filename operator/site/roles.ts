@@ -2,7 +2,7 @@
 import type { GroupSiteRole, SiteStatus } from '../../manifest/mod.ts';
 import type { SiteGroup } from '../admin/mod.ts';
 
-/** A broker that has not been restarted with the options of a site takes messages as before. */
+/** `single` is a broker that has no site options yet. It accepts messages, like a primary. */
 export const ROLES = {
   primary: 'Primary',
   single: 'Primary',
@@ -19,7 +19,7 @@ export function findSiteRole(
   return (['Waiting', 'Primary'] as const).find((role) => roles.includes(role));
 }
 
-/** The prefix and index in a group's name; undefined if no broker set can have such a group. */
+/** Splits a group's name into prefix and index; undefined if no broker set could have that name. */
 export function splitGroupName(name: string): { prefix: string; index: number } | undefined {
   const [, prefix, index] =
     /^([a-z0-9](?:[-a-z0-9]{0,38}[a-z0-9])?)-(0|[1-9]\d*)$/.exec(name) ?? [];

@@ -1,11 +1,11 @@
 /**
- * What a cluster with two sites says about them, and which change of roles is due (ADR 66). Pure.
+ * Computes the site status of a cluster with two sites, and which role change is due (ADR 66). Pure.
  *
  * Invariants:
- * - An operator only takes the role of the primary, and never gives it away.
- * - `generation` rises whenever a group of this site has given the role up, and never becomes the number
- *   that the spec already has. So the two are equal only by an edit that was made since then.
- * - The name of a promotion covers the election and the log of each group, so it fits no later one.
+ * - An operator only takes the primary role for its own site. It never gives the role away.
+ * - The status's `generation` rises whenever a group of this site has given up the role, and skips the
+ *   number in the spec. So the two are equal only if somebody has edited the spec since then.
+ * - A promotion's name depends on each group's election and log, so it matches no later promotion.
  */
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -23,14 +23,13 @@ const RENEW_MS = 30_000;
 
 export interface SiteFacts {
   readonly spec: SiteSpec;
-  /** The UID of the cluster's object. */
   readonly uid: string;
   readonly before: SiteStatus | undefined;
   /** Includes the groups that only the other site has. */
   readonly groups: readonly SiteGroup[];
-  /** Groups that are still closed. A group on kept claims returns with its former role. */
+  /** Groups that are not open yet. A group that returns with old claims still has its former role. */
   readonly unopened: ReadonlySet<string>;
-  /** This cluster has no group yet, and the other site has a log. */
+  /** Whether this cluster has no group yet, while the other site already has messages. */
   readonly isSecond: boolean;
   readonly nowMs: number;
 }
@@ -40,7 +39,7 @@ export function siteStatusOf(facts: SiteFacts): SiteStatus {
   const known = new Map(before?.groups?.map(({ name, generation }) => [name, generation]));
   const shown: NonNullable<SiteStatus['groups']> = groups.map(
     ({ brokerName: name, role, elected }) => {
-      // A new standby has no generation before it has met its primary.
+      // A new standby has no generation until it has connected to its primary.
       const own = role === 'standby' ? elected?.generation || undefined : elected?.generation;
       return defined({ name, role: ROLES[role], generation: own ?? known.get(name) });
     },
@@ -65,7 +64,7 @@ export function siteStatusOf(facts: SiteFacts): SiteStatus {
   };
 }
 
-/** A primary also takes over a group that has returned at the other site. */
+/** Also true at a primary that has a standby group, as when a group returned at the other site. */
 export function isSwitchoverDue(spec: SiteSpec, status: SiteStatus): boolean {
   const isWanted = status.role === 'Primary' || isRequested(spec, status);
   return isWanted && (status.groups ?? []).some(({ role }) => role === 'Standby');
@@ -79,7 +78,7 @@ export function findStranded(groups: readonly SiteGroup[]): SiteGroup[] {
   );
 }
 
-/** Returns `before` if it is recent and only figures have changed, which they do all the time. */
+/** Returns `before` if it is recent and only counters have changed. This avoids constant writes. */
 export function withFewWrites(now: SiteStatus, before: SiteStatus | undefined): SiteStatus {
   if (before === undefined) return now;
   const isRecent = Math.abs(Date.parse(now.checkedAt) - Date.parse(before.checkedAt)) < RENEW_MS;
@@ -151,10 +150,10 @@ function figuresOf(groups: readonly SiteGroup[]) {
   };
 }
 
-/** Replaces the brokers' own message, which advises to empty a store. */
+/** Describes two primaries in our own words, because the brokers' message advises emptying a store. */
 function findTwoPrimaries({ elected }: SiteGroup): string | undefined {
   if (elected?.peerAddress === undefined || elected.peer?.isPrimary !== true) return undefined;
-  // After a promotion, one of the two primaries is about to yield, which is no problem.
+  // Two primaries are normal right after a promotion, because one of them is about to step down.
   const isSo = elected.own.isPrimary && elected.problem !== undefined;
   return isSo ? 'both sites began as the primary' : undefined;
 }
@@ -216,7 +215,6 @@ function essenceOf(status: SiteStatus): unknown[] {
 
 type Defined<T> = { [Key in keyof T]: Exclude<T[Key], undefined> };
 
-/** Leaves out the fields that are undefined. */
 function defined<T extends object>(fields: T): Defined<T> {
   return Object.fromEntries(
     Object.entries(fields).filter(([, value]) => value !== undefined),

@@ -1,6 +1,7 @@
 /**
- * The users of a tenant that no `User` manages, such as those that its administrator has created.
- * Nothing tells which namespace has their credentials, so only the Tenant's spec can end them (ADR 64).
+ * The users of a tenant that no `User` manages, such as users created by the tenant's administrator. It
+ * is unknown which namespace has their credentials, so only the Tenant's spec can disable them (ADR
+ * 64).
  */
 import type { Tenant } from '../../manifest/mod.ts';
 import { type Caches, keyText, resources } from '../kube/mod.ts';
@@ -11,7 +12,7 @@ import { tenantsOf, tenantsWith } from '../topics-and-groups/tenancy.ts';
 type Facts = Omit<Acting<unknown>, 'kind'>;
 
 export interface OtherUsers {
-  /** The users that were found enabled; undefined unless all broker groups have answered. */
+  /** The names of the enabled users; undefined unless all broker groups have answered. */
   readonly names: readonly string[] | undefined;
   readonly refusals: readonly string[];
 }
@@ -35,7 +36,7 @@ export async function keepOtherUsers({ spec }: Tenant, facts: Facts): Promise<Ot
   return { names: isComplete ? [...names].sort() : undefined, refusals };
 }
 
-/** Administrators come first, because they could enable other users again. */
+/** Lists administrators first, because they could enable the other users again. */
 async function findEnabled(facts: Facts, address: string): Promise<string[] | undefined> {
   const { access, caches, signal } = facts.context;
   const users = await access.users(address, signal);
@@ -46,10 +47,10 @@ async function findEnabled(facts: Facts, address: string): Promise<string[] | un
     .flatMap(({ username = '' }) => (managed.has(username) ? [] : username));
 }
 
-/** Only the status counts: a team can write any name into a spec. */
+/** Takes the names from the status of the Users, because a team can write any name into a spec. */
 function managedNames({ cluster, name }: Facts, caches: Caches): Set<string | undefined> {
   const tenants = tenantsOf(caches, { namespace: cluster.namespace, name: cluster.clusterName });
-  // A new User notes its tenant only after it has made its user.
+  // Fall back to the namespace's tenant: a new User records its tenant only after creating its user.
   const listed = ({ metadata }: EntityObject) =>
     tenantsWith(tenants, metadata.namespace ?? '')[0]?.name;
   const objects = caches
@@ -64,7 +65,7 @@ function managedNames({ cluster, name }: Facts, caches: Caches): Set<string | un
   return new Set(objects.map(({ status }) => status?.userName));
 }
 
-/** Returns the refusal of the broker, if there is one. */
+/** Disables a user. Returns the broker's refusal, if any. */
 async function disable(facts: Facts, address: string, name: string): Promise<string[]> {
   const { access, events, signal } = facts.context;
   signal.throwIfAborted();

@@ -53,7 +53,7 @@ const kind: EntityKind<TenantSettings> = {
   remove: (access, { address, name, signal }) => access.removeTenant(address, name, signal),
 };
 
-/** The status of a tenant shows what Topics have granted to it. */
+/** Watches Topics, because a Tenant's status lists the grants that Topics give to the tenant. */
 const GRANTING_TOPICS: Follow = {
   resource: resources.topics,
   keysOf: (topic, caches) => {
@@ -116,7 +116,7 @@ function needingAuth(seen: Seen<TenantSettings>): Seen<TenantSettings> {
   return { ...seen, observed: { ...observed, brokers: [], unusable: NO_AUTH } };
 }
 
-/** Adds the grants, other users and namespaces. Problems with these delay nothing else. */
+/** Adds the handling of grants, unmanaged users and namespaces. Problems here delay nothing else. */
 async function complete(
   { object, tenant }: { readonly object: LiveEntity; readonly tenant: Tenant },
   seen: Seen<TenantSettings>,

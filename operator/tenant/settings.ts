@@ -5,7 +5,7 @@ import type { Found } from '../admin/mod.ts';
 
 export type TenantSettings = Pick<TenantInfo, 'limits' | 'prefixes' | 'weight'>;
 
-/** A limit that only the broker has is set to 0, which removes it. */
+/** Sets a limit to 0, which removes it, if the broker has the limit and the spec does not. */
 export function settingsOf(tenant: Tenant, found: Found<TenantSettings>): TenantSettings {
   const present = typeof found === 'object' ? [...found.limits.keys()] : [];
   const limits = new Map([

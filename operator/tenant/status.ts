@@ -10,7 +10,7 @@ import type { OtherUsers } from './other-users.ts';
 
 const SHOWN_MAX = 500;
 
-/** Other objects depend on the prefixes and grants, so both are kept while no broker answers. */
+/** Keeps the last prefixes and grants while no broker answers, because other objects depend on them. */
 export async function tenantFacts(
   { status }: LiveTenant,
   name: string,
@@ -35,12 +35,12 @@ export async function tenantFacts(
   };
 }
 
-/** The last list stays while a broker group does not answer. */
+/** Keeps the last list while a broker group does not answer. */
 export function otherUsersField({ status }: LiveTenant, names = status?.otherUsers ?? []): object {
   return names.length === 0 ? {} : { otherUsers: names.slice(0, SHOWN_MAX) };
 }
 
-/** With `otherUsers: Disable`, a tenant is ready only when no such user was found enabled. */
+/** If `otherUsers` is `Disable`, the tenant is ready only when no unmanaged user is enabled. */
 export function withOtherUsers<Settings>(
   plan: EntityPlan<Settings>,
   { spec }: Tenant,
@@ -52,7 +52,7 @@ export function withOtherUsers<Settings>(
   return withProblem(plan, { reason: 'InvalidConfig', message });
 }
 
-/** A ready tenant says so if its bounds are not enforced yet. */
+/** Adds a note to a ready tenant's status if the tenant's restrictions are not enforced yet. */
 export function withCaveat<Settings>(
   plan: EntityPlan<Settings>,
   { spec }: Tenant,

@@ -11,15 +11,13 @@ import {
   unreadInLight,
 } from '../admin/mod.ts';
 
-/**
- * Every consumer group that has read the topic on any broker: it needs the remaining messages too.
- */
+/** The consumer groups that have read the topic on any broker. All must read the remaining messages. */
 export function consumerGroupsOf(contents: Iterable<Found<TopicContents>>): string[] {
   const queues = [...contents].flatMap((found) => (typeof found === 'object' ? found.queues : []));
   return [...readersOf(queues)].toSorted();
 }
 
-/** The silent brokers other than `except`. They may know further consumer groups of the topic. */
+/** Brokers that did not answer, apart from `except`. They may know more of the topic's readers. */
 export function brokersWithoutAnswer(
   contents: ReadonlyMap<string, Found<TopicContents>>,
   ...except: readonly string[]
@@ -29,7 +27,7 @@ export function brokersWithoutAnswer(
     .map(([broker]) => `${broker} does not say who reads the topic`);
 }
 
-/** Whether the status may have the name and the lag of this consumer group. */
+/** Whether the status may show the name and the lag of this consumer group. */
 export type IsShown = ((group: string) => boolean) | undefined;
 
 interface Place {
@@ -48,7 +46,7 @@ export function unreadOf(
   ofAllBrokers: readonly Found<TopicContents>[] = [],
 ): string[] {
   if (typeof contents !== 'object') return [`${broker} does not say what is in its queues`];
-  // Lite topics are removed only with the whole topic.
+  // Check lite topics only if all queues are removed, because only then are they removed too.
   const light =
     fromQueue === 0 ? unreadLiteTopics({ broker, isShown }, contents, ofAllBrokers) : [];
   if (readers.length === 0 && unclaimedIn(contents) === 0) return light;
@@ -102,7 +100,7 @@ function lagOf(group: string, left: number, isShown: IsShown): string {
  */
 const SETTLE_MS = 60_000;
 
-/** The time of closing, from the status; the current time if the status has no valid time. */
+/** When the queues were closed, according to the status. Falls back to the current time. */
 export function closedSinceMs(since: string | undefined, nowMs: number): number {
   const sinceMs = since === undefined ? Number.NaN : Date.parse(since);
   return Number.isNaN(sinceMs) ? nowMs : sinceMs;

@@ -1,4 +1,4 @@
-/** Gives a tenant's topic the grants that its `Topic` names. Grants end before the topic is deleted. */
+/** Applies the grants that a `Topic` lists. The grants are removed before the topic is deleted. */
 import { ownsName } from '../../access/mod.ts';
 import type { Grant } from '../../client/mod.ts';
 import { type Topic, topicName } from '../../manifest/mod.ts';
@@ -26,7 +26,7 @@ export async function keepGrants(
     return grants.length === 0 ? NO_GRANTS : { refusals: [NO_OWNER], isChanged: false };
   }
   const wanted = grants.map((one) => ({ actions: one.actions, tenant: one.tenant, topic: name }));
-  // A topic that moves into a tenant may have grants from the time when it had no owner.
+  // Keep unlisted grants if the tenant keeps old rules. They may date from before it owned the topic.
   const keepsOthers = owner.keepsRules && !isDeleted;
   const isCovered = (one: Grant) =>
     one.topic === name && (!keepsOthers || grants.some(({ tenant }) => tenant === one.tenant));

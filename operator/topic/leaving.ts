@@ -29,7 +29,7 @@ export type Leaving = NonNullable<TopicStatus['leaving']>[number];
 
 export const NOTHING_LEFT: LeavingPlan = { actions: [], status: [], released: [], removed: [] };
 
-/** Bits of a permission. */
+/** The permission bits of a topic. */
 const READ = 4;
 export const WRITE = 2;
 
@@ -45,7 +45,7 @@ export interface LeavingFacts {
   readonly wanted: TopicSettings;
   /** Broker groups that got the topic and that the spec no longer names. */
   readonly brokers: readonly LeavingBroker[];
-  /** Contents of all broker groups, even those that keep the topic: any may know a consumer group. */
+  /** The contents on all broker groups, including those that stay: any may know a consumer group. */
   readonly contents: ReadonlyMap<string, Found<TopicContents>>;
   readonly before: readonly Leaving[];
   readonly nowMs: number;
@@ -56,18 +56,18 @@ export interface LeavingPlan {
   readonly actions: readonly EntityAction<TopicSettings>[];
   /** Broker groups from which the topic still has to be removed. */
   readonly status: readonly Leaving[];
-  /** Broker groups that keep the topic, unmanaged. */
+  /** Broker groups that keep the topic, although the operator stops managing it there. */
   readonly released: readonly string[];
   /** Broker groups from which the topic was removed. */
   readonly removed: readonly string[];
-  /** Whether a topic with `Retain` is still closed somewhere, because it had `Delete` before. */
+  /** Whether the topic is still closed on a broker because the policy was `Delete` before `Retain`. */
   readonly isReopening?: true;
 }
 
 interface Step {
   readonly put?: TopicSettings;
   readonly isRemoval?: true;
-  /** Absent when the broker group is done. */
+  /** Absent if nothing is left to do on the broker group. */
   readonly left?: Leaving;
   readonly end?: 'released' | 'removed';
 }
@@ -108,7 +108,7 @@ function waiting(
   return { left: { name: group, step, since, blockers: [`${group} ${why}`] } };
 }
 
-/** The policy was changed to `Retain` meanwhile: the topic is opened again. */
+/** Reopens the topic, because the policy was changed to `Retain` during the removal. */
 function reopened(name: string, found: TopicSettings, { wanted, nowMs }: LeavingFacts): Step {
   const { perm } = wanted;
   if (found.perm === perm) return { end: 'released' };

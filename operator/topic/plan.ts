@@ -35,14 +35,14 @@ export function planTopic(
   return {
     ...plan,
     ...(plan.isSynced && leavingState(leaving)),
-    // Without its finalizer, the object could be gone before the topic is open again.
+    // Keep the finalizer. Otherwise the object could be gone before the topic is reopened.
     actions: [...plan.actions.filter((action) => !isFinalizerDrop(action)), ...actions],
     requeueAfterMs: Math.min(pollMs, plan.requeueAfterMs ?? pollMs),
     leaving,
   };
 }
 
-/** Shown only when nothing else is under way. */
+/** Describes the removal from broker groups. The status shows this only if nothing else is going on. */
 function leavingState({ status }: LeavingPlan): Partial<TopicPlan> {
   const groups = status.map(({ name, step, blockers = [] }) => {
     const what = step === 'Removing' ? 'it is being removed' : 'it is closed for writing';
@@ -81,7 +81,7 @@ function planShrinking(observed: Observed<TopicSettings>, shrink: Shrink): WithS
   const what = `queues are read up to ${readQueues} since ${since}`;
   const message = blockers.length > 0 ? `${what}: ${blockers.join('; ')}` : what;
   const extra = condition('True', 'WaitingForConsumers', message);
-  // Changes on brokers come first in the status.
+  // Pending changes on brokers take priority in the status message.
   if (!plan.isSynced) return { ...plan, shrink: status, extra: [extra] };
   const serves = `all ${observed.brokers.length} broker groups serve it; queues are being removed`;
   return {

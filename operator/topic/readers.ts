@@ -1,6 +1,6 @@
 /**
- * A queue takes messages only after the known readers of its topic have an offset in it. Until then
- * the settings differ from the spec, so a copy that fails is repeated.
+ * Opens a queue for writing only after the topic's known consumer groups have an offset in it. Until
+ * then the settings differ from the spec, so a failed copy of the offsets is repeated.
  */
 import type { Found, TopicSettings } from '../admin/mod.ts';
 import type { EntityKind } from '../topics-and-groups/kind.ts';
@@ -20,7 +20,7 @@ export function putWithReaders(
   return async (access, { address: to, name, signal }, settings) => {
     const writeQueues = openQueues(brokers.find(({ address }) => address === to)?.found);
     const asked = openQueues(settings) > writeQueues ? addresses : [];
-    // A broker that is down must not keep the topic from moving to other brokers.
+    // Skip brokers that do not answer, so that the topic can still move to other brokers.
     const answers = await Promise.all(asked.map((at) => access.findTopic(at, name, signal)));
     const sources = asked.filter((_at, index) => typeof answers[index] === 'object');
     if (sources.length === 0) return access.putTopic(to, settings, signal);

@@ -21,7 +21,7 @@ const PERMISSIONS = { ReadWrite: 6, ReadOnly: 4, None: 0 } as const satisfies Re
 export function settingsOf(topic: Topic): TopicSettings {
   const { messageType, permission, queues, idempotent, quota } = topic.spec;
   const limits = limitsOf(quota).map(([name, limit]) => [`quota.${name}`, `${limit}`] as const);
-  // Left out when off, so that older brokers and RocketMQ's also accept the topic.
+  // Omit the attribute if it is off, so that older brokers and RocketMQ brokers accept the topic.
   const attributes = { ...attributesOf(topic.spec), ...(idempotent && { [IDEMPOTENT]: 'true' }) };
   return {
     topic: topicName(topic),
@@ -34,8 +34,8 @@ export function settingsOf(topic: Topic): TopicSettings {
 }
 
 /**
- * Adds the attributes that brokers cannot change, where the spec is silent and a broker has them.
- * Otherwise a new broker group would let the messages of an adopted compacted topic expire.
+ * Adds the immutable attributes that the topic has on a broker and the spec does not mention. Otherwise
+ * a new broker group would let the messages of an adopted compacted topic expire.
  */
 export function withFixedAttributes(
   wanted: TopicSettings,
@@ -59,7 +59,7 @@ function attributesOf(spec: Topic['spec']): Record<string, string> {
 
 const TYPE = 'message.type';
 const IDEMPOTENT = 'message.idempotent';
-/** A topic without the attribute has normal messages. */
+/** The values of the message type that mean normal messages. A missing attribute is one of them. */
 const ORDINARY: readonly (string | undefined)[] = [undefined, 'UNSPECIFIED', 'NORMAL'];
 
 /** Describes each difference for a person: `read queues are 4, wanted 8`. */
@@ -83,7 +83,7 @@ function isOther(name: string, wanted: string | undefined, is: string | undefine
   if (name === TYPE && ORDINARY.includes(wanted) && ORDINARY.includes(is)) return false;
   if (name === IDEMPOTENT) return (wanted ?? 'false') !== (is ?? 'false');
   const usual = FIXED_ATTRIBUTES.get(name);
-  // Brokers cannot change fixed attributes, so a fixed attribute that the spec lacks stays.
+  // Ignore an immutable attribute that the spec does not mention, because brokers cannot change it.
   if (usual !== undefined) return wanted !== undefined && wanted !== (is ?? usual);
   return wanted !== is;
 }

@@ -19,7 +19,7 @@ import {
 } from './closed-queues.ts';
 
 const BLOCKERS_MAX = 5;
-/** The largest number that the status can hold. */
+/** The largest number of queues that the status can hold. */
 const SHOWN_QUEUES_MAX = 1024;
 
 export interface ShrinkFacts {

@@ -27,14 +27,14 @@ export function topicStatus(facts: TopicFacts, plan: TopicPlan, nowMs: number): 
   const { object, name, seen } = facts;
   const { extra, shrink, actions, leaving } = plan;
   const isOurs = facts.isClaimed || actions.some((action) => action.kind === 'Claim');
-  // An unmanaged topic lists no broker groups, because it may later be deleted from listed groups.
+  // List no broker groups for an unmanaged topic, because it could later be deleted from those groups.
   const brokers = isOurs ? brokerEntries(facts, plan) : [];
   return {
     ...entityStatus(object, plan, { extra, nowMs }),
     ...(isOurs ? { topicName: name } : {}),
     ...(shrink === undefined ? {} : { shrink }),
     brokers: seen.observed.brokers.filter(({ found }) => typeof found === 'object').length,
-    // Left out when empty: the API server drops empty lists, and the status would be written again.
+    // Omit empty lists. The API server drops them, so the status would look changed every time.
     ...(brokers.length === 0 ? {} : { brokerStatus: brokers }),
     ...(leaving.status.length === 0 ? {} : { leaving: leaving.status }),
   };
@@ -43,7 +43,7 @@ export function topicStatus(facts: TopicFacts, plan: TopicPlan, nowMs: number): 
 /** Broker groups that got the topic and are no longer in the cluster. */
 export function departedGroups({ object, seen }: TopicFacts): readonly string[] {
   const { groups } = seen.cluster;
-  // Without any broker group, the state of the cluster is unknown.
+  // If no broker group is known at all, the state of the cluster is unknown.
   if (!isManaging(seen) || groups.length === 0) return [];
   return listedGroups(object).filter((name) => !groups.some(({ group }) => group === name));
 }

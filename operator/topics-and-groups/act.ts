@@ -14,7 +14,7 @@ import type { EntityKind, LiveEntity } from './kind.ts';
 export interface Acting<Settings> {
   readonly kind: EntityKind<Settings>;
   readonly object: LiveEntity;
-  /** Name for clients. */
+  /** The name that clients use. */
   readonly name: string;
   readonly cluster: ClusterView;
   readonly context: Context;
@@ -102,7 +102,7 @@ async function remove<Settings>(
   return kind.remove(context.access, asked);
 }
 
-/** A name server that does not answer now loses the topic with its next restart. */
+/** Removes the routes. If a name server does not answer, it keeps the route until it restarts. */
 async function forget<Settings>({ kind, name, cluster, context }: Acting<Settings>): Promise<void> {
   const { forget: forgetAt } = kind;
   if (forgetAt === undefined) return;

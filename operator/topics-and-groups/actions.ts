@@ -30,7 +30,7 @@ export interface EntityPlan<Settings> {
   readonly requeueAfterMs?: number;
 }
 
-/** When to check a change that was just made. */
+/** The delay before a change that was just made is checked. */
 export const SOON_MS = 1000;
 
 type Statuses = StatedCondition['status'];
@@ -41,7 +41,7 @@ export function condition<Type extends StatedCondition['type']>(
   reason: (StatedCondition & { readonly type: Type })['reason'],
   message: string,
 ): StatedCondition {
-  // The parameters ensure that the reason belongs to the type.
+  // The cast is safe, because the parameter types ensure that the reason belongs to the type.
   return { type, status, reason, message } as StatedCondition;
 }
 

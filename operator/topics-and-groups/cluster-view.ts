@@ -1,10 +1,10 @@
 /**
- * The cluster that a topic or consumer group refers to, and the addresses of its brokers, from the
- * caches.
+ * Reads from the caches the cluster that a topic or consumer group refers to, and its brokers'
+ * addresses.
  *
- * Invariant: broker groups that have not yet got the topics of the others do not count as serving,
- * so that no route leads to them early; nor do those that are being removed. One that serves its history
- * does count: for months it needs the retention of topics, and new consumer groups and users.
+ * Invariant: a broker group does not count as serving until it has the other groups' topics, so that no
+ * route leads to it too early. Neither does a group that is being removed. A group that serves its
+ * history does count, because for months it needs retention settings, new consumer groups and users.
  */
 import {
   BROKER_PORT,
@@ -33,11 +33,11 @@ import { tenantsOf, tenantsWith } from './tenancy.ts';
 export interface GroupPlace {
   /** The name of the group's broker set in the cluster. */
   readonly set: string;
-  /** Name of the group among brokers. */
+  /** The broker name of the group. */
   readonly group: string;
-  /** `host:port` of the pod that takes changes; undefined while there is none. */
+  /** `host:port` of the pod that accepts changes; undefined if no pod does. */
   readonly address: string | undefined;
-  /** Whether the group serves; other groups matter only for deletions. */
+  /** Whether the group serves clients. Groups that do not serve matter only for deletions. */
   readonly isServing: boolean;
 }
 
@@ -45,9 +45,9 @@ export interface ClusterView {
   readonly state: 'missing' | 'notAllowed' | 'deleting' | 'standby' | 'there';
   /** Present only for a standby. */
   readonly site?: ClusterStatus['site'];
-  /** `namespace/name`. */
+  /** The cluster's `namespace/name`, for messages. */
   readonly shown: string;
-  /** Name of the cluster for clients. */
+  /** The cluster name that clients use. */
   readonly clusterName: string;
   readonly groups: readonly GroupPlace[];
   /** `host:port` of every name server's pod. */
@@ -102,7 +102,7 @@ export function clusterView(
   };
 }
 
-/** `context` with access to the servers of the cluster that `object` refers to. */
+/** Returns `context` with the credentials for the cluster that `object` refers to. */
 export function signedInFor(
   { metadata, spec }: KubeObject & { readonly spec: { readonly clusterRef: ClusterReference } },
   context: Context,
@@ -155,7 +155,7 @@ export function isServingGroup({ phase, drain }: GroupStatus): boolean {
   return drain === undefined ? !NOT_SERVING.includes(phase) : drain.step === 'History';
 }
 
-/** The pod that the status of the set names as master; without one, the only pod of the group. */
+/** The master's pod according to the set's status or, if none is named, the group's only pod. */
 function masterOf(
   pods: readonly LivePod[],
   { name, master, siteRole = 'Primary' }: GroupStatus,
@@ -177,7 +177,7 @@ function nameServersOf(caches: Caches, cluster: LiveCluster): string[] {
     .flatMap((pod) => addressOf(pod, NAME_SERVER_PORT) ?? []);
 }
 
-/** Pods whose `label` is the name of `owner`, in its namespace. */
+/** The pods in the namespace of `owner` whose `label` has the name of `owner` as its value. */
 export function podsWith(caches: Caches, label: string, owner: KubeObject): LivePod[] {
   const { name, namespace } = owner.metadata;
   return caches
@@ -186,7 +186,7 @@ export function podsWith(caches: Caches, label: string, owner: KubeObject): Live
     .filter(({ metadata }) => metadata.namespace === namespace);
 }
 
-/** The IP address of a pod that is being deleted may already belong to another pod. */
+/** Returns undefined for a pod that is being deleted, because another pod may have its IP address. */
 export function addressOf(pod: LivePod | undefined, port: number): string | undefined {
   const ip = pod?.status?.podIP;
   if (ip === undefined || ip === '' || pod?.metadata.deletionTimestamp !== undefined) {

@@ -47,7 +47,7 @@ function isSame(one: EntityObject, other: EntityObject): boolean {
   );
 }
 
-/** `namespace/name` of another object for the same topic or group that counts instead. */
+/** `namespace/name` of another object for the same topic or group that takes precedence. */
 export function findOlderDuplicate(
   caches: Caches,
   resource: Resource,
@@ -63,7 +63,7 @@ export function findOlderDuplicate(
   return olderDuplicate === undefined ? undefined : keyText(keyOf(olderDuplicate));
 }
 
-/** The objects of a cluster by their names for clients; of duplicates, the one that counts. */
+/** The objects of a cluster, by the name that clients use. Of duplicates, only the winner is listed. */
 export function entitiesOf(
   caches: Caches,
   resource: Resource,
@@ -82,8 +82,8 @@ export function entitiesOf(
 }
 
 /**
- * Older objects come first; objects of the same second are ordered by name. A tenant's user may have
- * any name, so the object that made such a user comes before all objects that have made none.
+ * Older objects win, and ties within a second are broken by name. But an object that has created a
+ * tenant's user wins over all objects that have created no user, because that user may have any name.
  */
 function isOlder(left: EntityObject, right: EntityObject): boolean {
   if (left.status?.tenant && !right.status?.userName) return true;
@@ -95,7 +95,7 @@ function isOlder(left: EntityObject, right: EntityObject): boolean {
   return `${one.namespace}/${one.name}` < `${other.namespace}/${other.name}`;
 }
 
-/** An object that has no right to its name must not keep the rightful owner from using the name. */
+/** Selects the objects that may use their names, so that others cannot block the rightful owner. */
 function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean {
   const cluster = caches.of<LiveCluster>(resources.rocketMQClusters).find(key);
   const allowed = cluster?.spec.allowedNamespaces ?? [];
@@ -107,7 +107,7 @@ function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean
     if (own.length === 0 && !allowed.includes(namespace)) return false;
     const { tenant, userName } = object.status ?? {};
     if (tenant !== undefined) return own.some(({ name }) => name === tenant);
-    // A user that was made before the tenants keeps its name.
+    // A user that was created before the tenants existed keeps its name.
     if (userName !== undefined) return true;
     const owners = tenants.filter((one) => ownsName(one, nameForClients(object)));
     return own.length === 0 ? owners.length === 0 : own.some((one) => owners.includes(one));
@@ -115,8 +115,8 @@ function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean
 }
 
 /**
- * Only where the set's groups are and which of them serve. The rest of the status changes often and
- * does not matter here.
+ * Selects the locations of the set's groups and whether they serve. The rest of the status changes
+ * often, and does not matter here.
  */
 function placesOf({ metadata, status }: KubeObject): unknown {
   const { groupStatus = [] } = (status ?? {}) as { readonly groupStatus?: readonly GroupStatus[] };
@@ -129,7 +129,7 @@ function placesOf({ metadata, status }: KubeObject): unknown {
   return { groups, ownerReferences, deletionTimestamp };
 }
 
-/** The figures about the two sites change all the time. */
+/** Omits the counters about the two sites, because they change all the time. */
 function withoutSiteFigures({ metadata, spec, status }: KubeObject): unknown {
   const { site, conditions, ...rest } = (status ?? {}) as ClusterStatus;
   const others = conditions?.filter(({ type }) => type !== 'StandbyReady');
@@ -138,8 +138,8 @@ function withoutSiteFigures({ metadata, spec, status }: KubeObject): unknown {
 }
 
 /**
- * The objects whose changes matter to those of `resource`: their cluster, its broker sets and
- * tenants, and duplicates.
+ * Triggers a reconcile of an object of `resource` when its cluster, the cluster's broker sets or
+ * tenants, or a duplicate of the object changes.
  */
 export function followsOf(resource: Resource): Follow[] {
   const keysWhere = (caches: Caches, holds: (object: EntityObject) => boolean): Key[] =>
@@ -167,7 +167,7 @@ export function followsOf(resource: Resource): Follow[] {
       resource,
       keysOf: (changed, caches) => {
         const { uid } = changed.metadata;
-        // The changed object belongs to the same resource, so it has the same type.
+        // The cast is safe, because the changed object belongs to the same resource.
         const double = changed as EntityObject;
         return keysWhere(caches, (one) => one.metadata.uid !== uid && isSame(one, double));
       },

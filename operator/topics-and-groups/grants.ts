@@ -1,4 +1,4 @@
-/** Changes the grants that a spec decides, on each broker group. */
+/** Updates the grants that a spec controls, on each broker group. */
 import type { Grant } from '../../client/mod.ts';
 import type { Context } from '../kube/mod.ts';
 import type { EntityPlan } from './actions.ts';
@@ -7,7 +7,7 @@ import { firstOf, withPending, withProblem } from './status.ts';
 
 interface Granting {
   readonly wanted: readonly Grant[];
-  /** Whether the spec decides about this grant of a broker. */
+  /** Whether the spec controls this grant on a broker. */
   readonly isCovered: (grant: Grant) => boolean;
 }
 
@@ -19,7 +19,7 @@ export interface GrantResults {
 
 export const NO_GRANTS: GrantResults = { refusals: [], isChanged: false };
 
-/** Removals come first, and a refusal holds up no other change. */
+/** Removes grants before it adds grants. One refusal does not stop the other changes. */
 export async function syncGrants(
   { answers }: Scope,
   { wanted, isCovered }: Granting,
@@ -38,7 +38,7 @@ export async function syncGrants(
   return { refusals: [...refusals], isChanged };
 }
 
-/** A plan is synced only once its grants were read back. */
+/** Marks the plan as synced only after the grants have been read back from the brokers. */
 export function withGrants<Settings>(
   plan: EntityPlan<Settings>,
   { refusals, isChanged }: GrantResults,

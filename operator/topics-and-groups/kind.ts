@@ -16,7 +16,7 @@ export interface EntityManifest {
   };
 }
 
-/** The status fields that a reconciler reads again. */
+/** The status fields that the next reconcile reads. */
 export interface EntityStatus {
   readonly observedGeneration?: number;
   readonly syncedAt?: string;
@@ -25,7 +25,7 @@ export interface EntityStatus {
   readonly userName?: string;
   readonly tenantName?: string;
   readonly wasStandby?: boolean;
-  /** Only for a user: its tenant. */
+  /** The tenant of a user. Other kinds do not have this field. */
   readonly tenant?: string;
   readonly passwordRequest?: { readonly hash: string; readonly pendingSince?: string };
 }
@@ -34,10 +34,9 @@ export interface LiveEntity extends EntityObject {
   readonly status?: EntityStatus;
 }
 
-/** The target of a call to a broker or name server. */
 export interface CallTarget {
   readonly address: string;
-  /** Name for clients. */
+  /** The name that clients use. */
   readonly name: string;
   readonly signal: AbortSignal;
 }
@@ -72,7 +71,6 @@ export function isClaimed<Settings>(
   return status?.[claimField] !== undefined;
 }
 
-/** The annotations of an object that may have none. */
 export function annotationOf({ metadata }: KubeObject, name: string): string | undefined {
   return metadata.annotations?.[name];
 }

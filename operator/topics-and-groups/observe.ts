@@ -13,14 +13,14 @@ export type Wanted =
   | {
       readonly name: string;
       readonly clusterRef: ClusterReference;
-      /** Names of broker sets in the cluster; all when empty. */
+      /** The names of the broker sets that get the entity. An empty list means all sets. */
       readonly brokerSets: readonly string[];
       readonly deletionPolicy: 'Retain' | 'Delete';
-      /** Further broker groups that have the entity. It is deleted there too when the object is deleted. */
+      /** Broker groups outside the spec that still have the entity. A deletion covers them too. */
       readonly left?: (cluster: ClusterView) => readonly GroupPlace[];
       /** The tenant that the spec names. */
       readonly tenant?: string | undefined;
-      /** Why the spec asks for more than its namespace is allowed to reach. */
+      /** Why the spec asks for more than the object's namespace is allowed to access. */
       readonly whyOutside?: (scope: Scope) => Stall | undefined;
     }
   | { readonly unusable: { readonly reason: StalledReason; readonly message: string } };
@@ -72,7 +72,7 @@ export async function observeEntity<Settings>(
   return { cluster, scope, observed };
 }
 
-/** At a standby, the other site's object has claimed the entity in place of this object. */
+/** Also true after a standby takes over, because the other site's object had managed the entity. */
 function mayAdopt(object: LiveEntity): boolean {
   return (
     annotationOf(object, annotations.adopt.name) === 'true' || object.status?.wasStandby === true
@@ -126,13 +126,13 @@ export interface Observed<Settings> {
   readonly unusable?: { readonly reason: StalledReason; readonly message: string } | undefined;
   /** Why the object has to wait for its tenant. */
   readonly awaited?: string | undefined;
-  /** An older object with the same name for clients. */
+  /** An older object that uses the same topic or group name. */
   readonly olderDuplicate?: string | undefined;
   readonly isManaged: boolean;
   readonly mayAdopt: boolean;
   /** Whether this object manages the topic or group. */
   readonly isClaimed: boolean;
-  /** Whether all brokers had the entity as the current spec says. */
+  /** Whether, at the last check, the entity matched the current spec on all brokers. */
   readonly wasSynced: boolean;
   readonly hasFinalizer: boolean;
   readonly wantsFinalizer: boolean;

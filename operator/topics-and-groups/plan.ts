@@ -1,10 +1,11 @@
 /**
- * The next steps for a topic or consumer group, from the observed state. Pure.
+ * Plans the next steps for a topic or consumer group, from the observed state. Pure.
  *
- * Invariants: a broker that does not answer is neither changed nor counted as synced; a topic or
- * group that existed before with other settings is changed only after an annotation allows it or its
- * site has taken over, and is kept as the spec says from then on; only managed ones are deleted from
- * brokers.
+ * Invariants:
+ * - A broker that does not answer is neither changed nor counted as synced.
+ * - An existing topic or group with other settings is changed only after an annotation allows it, or
+ *   after this site has taken over. From then on it follows the spec.
+ * - Only managed topics and groups are deleted from brokers.
  */
 import {
   annotations,
@@ -105,7 +106,7 @@ interface Compared<Settings> {
   readonly differences: readonly string[];
 }
 
-/** Empty for a broker that did not answer. */
+/** Lists how a broker differs from the spec. Empty if the broker did not answer. */
 function compare<Settings>(
   broker: BrokerView<Settings>,
   { settingsFor, differences }: DesiredSettings<Settings>,
@@ -177,7 +178,7 @@ function conflictText(others: readonly Compared<unknown>[]): string {
   );
 }
 
-/** Nothing more is done until a person acts. */
+/** A plan that does nothing until a person acts. */
 export function stalled<Settings>(reason: StalledReason, message: string): EntityPlan<Settings> {
   return {
     actions: [],

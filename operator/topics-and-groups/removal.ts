@@ -18,14 +18,14 @@ export function planRemoval<Settings>(
 ): EntityPlan<Settings> {
   const { awaited, brokers } = observed;
   const nothing = { phase: 'Deleting' as const, conditions: [], isSynced: false };
-  // The object is gone with the last finalizer: there is no status to write.
+  // Write no status: the object is deleted as soon as its last finalizer is removed.
   if (!observed.hasFinalizer) return { ...nothing, actions: [] };
   const release = whyReleased(observed);
   if (release !== undefined) {
     const drop = { kind: 'DropFinalizer', event: 'Released', why: release } as const;
     return { ...nothing, actions: [drop] };
   }
-  // Without any broker group, the state of the cluster is unknown.
+  // If no broker group is known at all, the state of the cluster is unknown.
   const silent = brokers.length === 0 ? ['any broker group'] : silentBrokers(brokers);
   const removals = brokers.flatMap(({ group, address, found }): EntityAction<Settings>[] =>
     address === undefined || found === undefined || found === 'none'
@@ -40,7 +40,7 @@ export function planRemoval<Settings>(
   if (observed.isNamespaceTerminating && deletedForMs > DELETION_WAIT_MS) {
     const holders = brokers.filter(({ found }) => found !== 'none').map(({ group }) => group);
     const why = `the namespace has waited five minutes for its deletion, and ${holders.join(', ') || 'any broker group'} may keep it`;
-    // Brokers get a last request, because the operator may have been down until now.
+    // Try the removal one last time, because the operator may have been down until now.
     return {
       ...nothing,
       actions: [...removals, { kind: 'DropFinalizer', event: 'Released', why }],

@@ -1,9 +1,10 @@
 /**
- * What an object may reach (ADR 64). In the cluster's namespace: everything. In a tenant's namespace:
- * what that tenant owns. In one of the `allowedNamespaces`: what no tenant owns.
+ * Decides which topics, groups and users an object may manage (ADR 64). An object in the cluster's
+ * namespace may manage all. In a tenant's namespace, it may manage what that tenant owns. In one of the
+ * `allowedNamespaces`, it may manage what no tenant owns.
  *
- * Prefixes and grants are read from the brokers, which also know the tenants that have no object, or
- * none in the cache. While no broker answers, nothing is changed or deleted.
+ * Prefixes and grants are read from the brokers, which also know tenants whose object is missing or not
+ * cached. While no broker answers, nothing is changed or deleted.
  */
 import { describeBounds, ownsName, withinTenant } from '../../access/mod.ts';
 import type { TenantInfo } from '../../client/mod.ts';
@@ -22,12 +23,11 @@ export type KnownTenant = Pick<DeclaredTenant, 'name' | 'prefixes' | 'keepsRules
 export interface Scope {
   /** Whether the object is in the namespace of its cluster. */
   readonly isTrusted: boolean;
-  /** The tenant of the object. */
   readonly own?: TenantInfo;
   readonly tenants: readonly KnownTenant[];
   /** The tenants of each broker group that has answered. */
   readonly answers: readonly TenantsOfGroup[];
-  /** No broker has answered. */
+  /** True if no broker has answered. */
   readonly isUnknown?: boolean;
   /** Why the object has to wait for its tenant. */
   readonly awaited?: string;
@@ -64,7 +64,7 @@ export async function observeScope(
   const isNeeded = !isTrusted || before.length > 0 || asking.tenant !== undefined;
   if (!isNeeded || cluster.groups.length === 0) return { ...NO_SCOPE, isTrusted };
   const answers = await askTenants(cluster, context);
-  // The answers may be about a Tenant that has come or gone meanwhile.
+  // Read the Tenants again, because one may have been created or deleted during the query.
   const declared = [...before, ...tenantsOf(context.caches, key)];
   const tenants = knownTenants(declared, answers);
   const scope = { isTrusted, tenants, answers, isUnknown: answers.length === 0 };
@@ -113,7 +113,7 @@ async function askTenants(
   { groups }: ClusterView,
   { access, signal }: Context,
 ): Promise<TenantsOfGroup[]> {
-  // A group that does not serve yet may not have fetched the tenants.
+  // Prefer serving groups, because a group that does not serve yet may not know the tenants.
   const serving = groups.filter(({ isServing }) => isServing);
   const answers = await Promise.all(
     (serving.length > 0 ? serving : groups).map(async ({ address, ...place }) => {
@@ -154,7 +154,7 @@ function whyRefused(
   );
 }
 
-/** A broker that lacks the tenant would not confine the tenant's users. */
+/** Waits until all broker groups have the tenant. A group without it would not confine its users. */
 function withOwn(scope: Scope, name: string, declared: DeclaredTenant | undefined): Scope {
   if (declared?.isValid === false) return { ...scope, awaited: whyUnknown(name) };
   if (scope.isUnknown) return scope;

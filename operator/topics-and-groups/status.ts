@@ -9,7 +9,7 @@ import { stalled } from './plan.ts';
 const REFUSED_MS = 30_000;
 const SHOWN_MAX = 3;
 
-/** A refusal of a broker makes the object `Stalled`. */
+/** Marks the object as `Stalled` if a broker has refused a change. */
 export function withRefusals<Settings>(
   plan: EntityPlan<Settings>,
   refusals: readonly string[],
@@ -22,7 +22,7 @@ export function withRefusals<Settings>(
   return { ...stalled<Settings>('InvalidConfig', message), requeueAfterMs: REFUSED_MS };
 }
 
-/** For a part of the spec that is refused, while the rest is carried out. */
+/** Reports a part of the spec that is refused, while the rest of the spec is applied. */
 export function withProblem<Settings>(
   plan: EntityPlan<Settings>,
   problem: Stall | undefined,
@@ -32,7 +32,7 @@ export function withProblem<Settings>(
   return { ...stalled(problem.reason, problem.message), actions: plan.actions, requeueAfterMs };
 }
 
-/** For a change that was made outside the plan and has not been read back yet. */
+/** Reports a change that was made outside the plan and has not been read back yet. */
 export function withPending<Settings>(
   plan: EntityPlan<Settings>,
   message: string,
@@ -45,7 +45,7 @@ export function withPending<Settings>(
   return { ...plan, phase: 'Updating', conditions, isSynced: false, requeueAfterMs: SOON_MS };
 }
 
-/** As many problems as fit into a message. */
+/** Joins the first few problems into one message, and counts the rest. */
 export function firstOf(problems: readonly string[]): string {
   const more = problems.length > SHOWN_MAX ? [`and ${problems.length - SHOWN_MAX} more`] : [];
   return [...problems.slice(0, SHOWN_MAX), ...more].join('; ');
@@ -59,7 +59,7 @@ export function entityStatus(
 ): EntityStatus & Readonly<Record<string, unknown>> {
   const now = timeText(nowMs);
   const { generation = 0 } = metadata;
-  // The time stays while nothing changes, so that a synced object is not written again.
+  // Keep the old time while nothing changes, so that the status of a synced object is not rewritten.
   const known = status?.observedGeneration === generation ? status.syncedAt : undefined;
   const syncedAt = plan.isSynced ? (known ?? now) : status?.syncedAt;
   const wasStandby =
@@ -73,7 +73,7 @@ export function entityStatus(
   };
 }
 
-/** The number of broker groups that have the entity as the spec says. */
+/** The number of broker groups on which the entity matches the spec. */
 export function syncedBrokers(
   { brokers }: Observed<unknown>,
   { actions }: EntityPlan<unknown>,

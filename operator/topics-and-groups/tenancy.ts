@@ -22,12 +22,12 @@ export interface DeclaredTenant {
   readonly objectName: string;
   /** The prefixes that the brokers have accepted; until then, the prefixes of the spec. */
   readonly prefixes: readonly string[];
-  /** Empty while the Tenant is being deleted. */
+  /** The tenant's namespaces; empty while the Tenant is being deleted. */
   readonly namespaces: readonly string[];
   /** Whether this object manages the tenant of that name. */
   readonly isClaimed: boolean;
   readonly keepsRules: boolean;
-  /** False if this operator cannot use the spec; the tenant's namespaces then wait. */
+  /** False if this operator cannot use the spec. Objects in the tenant's namespaces then wait. */
   readonly isValid: boolean;
 }
 
@@ -81,7 +81,7 @@ export function whyContested(
   );
 }
 
-/** The usage figures of a tenant change all the time, and matter to no other object. */
+/** Watches Tenants but ignores their usage counters, which change all the time. */
 export function followTenants(keysOf: (cluster: Key, caches: Caches) => readonly Key[]): Follow {
   return {
     resource: resources.tenants,

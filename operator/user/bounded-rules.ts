@@ -1,8 +1,8 @@
 /**
- * The part of a User's rules that its namespace may give. Pure.
+ * Restricts a User's rules to the rights that its namespace may grant. Pure.
  *
- * Brokers confine a tenant's users to the tenant, but let other users go wherever their rules say. So
- * other users lose rules that lead into a tenant, and their wildcards get denials for its names.
+ * Brokers confine a tenant's users to the tenant, but do not confine other users. So other users lose
+ * rules that give access to a tenant, and their wildcard rules get denials for the tenant's names.
  */
 import { findRule, ownsName, rulesOf, startsOfNames, whyOutside } from '../../access/mod.ts';
 import type { PolicyEntry, StoredUser, TenantInfo } from '../../client/mod.ts';
@@ -10,7 +10,7 @@ import type { KnownTenant, Scope } from '../topics-and-groups/scope.ts';
 
 export interface BoundedRules {
   readonly entries: readonly PolicyEntry[];
-  /** Also undefined while the user keeps a rule that leads out of its tenant. */
+  /** The user's tenant. Undefined while the user keeps a rule that gives access outside the tenant. */
   readonly tenant: string | undefined;
   readonly problems: readonly string[];
 }
@@ -18,11 +18,11 @@ export interface BoundedRules {
 interface Facts {
   readonly own: TenantInfo | undefined;
   readonly keepsRules: boolean;
-  /** The tenants into which the resource of the rule reaches. */
+  /** The tenants whose names the rule's resource matches. */
   readonly reached: ReturnType<typeof reachedBy>;
 }
 
-/** What becomes of one action of one rule. */
+/** The decision about one action of one rule. */
 interface Verdict {
   readonly isKept: boolean;
   readonly problem?: string | undefined;
@@ -30,7 +30,7 @@ interface Verdict {
   readonly denied?: readonly string[];
 }
 
-/** With more denials, brokers might refuse the rules as too large, and the wildcard would stay open. */
+/** Maximum number of denials. Brokers might refuse more, which would leave the wildcard open. */
 const DENIALS_MAX = 600;
 const EVERY_TOPIC = allowingAll('Topic:*');
 const FOR_NOW = 'kept for now by `keepExistingRules`';
@@ -75,7 +75,7 @@ export function boundedRules(
   };
 }
 
-/** Without the addresses, which only brokers check. */
+/** Splits a rule into one rule per action. Drops the source addresses, which only brokers check. */
 function byAction({ actions, decision, resource }: PolicyEntry): PolicyEntry[] {
   return actions.map((action) => ({ actions: [action], decision, resource }));
 }
@@ -115,7 +115,7 @@ function allowingAll(resource: string) {
   return rulesOf([{ entries: [{ resource, actions: ['All'], decision: 'Allow' }] }]);
 }
 
-/** The denials that keep a rule out of the tenant; undefined if nothing of the rule would be left. */
+/** The denials that exclude the tenant from a rule; undefined if nothing of the rule would be left. */
 function denialsFor(
   { type, name, isPrefix }: ReturnType<typeof rulesOf>[number],
   tenant: KnownTenant,
@@ -129,7 +129,7 @@ function denialsFor(
       ? undefined
       : below(type);
   }
-  // The internal topics, which no wildcard covers, hold the messages of all tenants.
+  // Internal topics hold the messages of all tenants. They are the topics that no wildcard covers.
   const isInternal = type === 'Topic' && !findRule(EVERY_TOPIC, { type, name, actions: [] }, '');
   return isInternal || ownsName(tenant, name) ? undefined : [];
 }

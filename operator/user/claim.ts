@@ -17,11 +17,10 @@ export interface Claim {
   /** The cluster with its brokers, even if the namespace is not allowed. */
   readonly cluster: ClusterView;
   readonly isAllowed: boolean;
-  /** No Tenant decides about the namespace. The user only loses rules that reach into tenants. */
+  /** True if no Tenant governs the namespace. The user then only loses rules that touch tenants. */
   readonly isOnlyNarrowed: boolean;
   /** The first tenant of the namespace, whether or not the user could join that tenant. */
   readonly tenant: string | undefined;
-  /** The Tenants of the cluster. */
   readonly tenants: readonly DeclaredTenant[];
 }
 
@@ -52,7 +51,10 @@ function findListing(claim: Omit<Claim, 'tenant'>): string | undefined {
   return first?.isValid && second === undefined ? first.name : undefined;
 }
 
-/** With `keepExistingRules`, one of the `allowedNamespaces` keeps its users on leaving the tenant. */
+/**
+ * Whether the namespace keeps its user. After leaving a tenant, it does so only if it is in
+ * `allowedNamespaces` and the tenant has `keepExistingRules`.
+ */
 export function namespaceState(claim: Claim): 'kept' | 'takenBack' | 'unknown' {
   const { cluster, isAllowed, namespace, tenant, tenants } = claim;
   if (tenant === undefined || namespace === cluster.namespace) return 'kept';
@@ -64,7 +66,7 @@ export function namespaceState(claim: Claim): 'kept' | 'takenBack' | 'unknown' {
   return isKept ? 'kept' : 'takenBack';
 }
 
-/** Another object that only names the user does not count. */
+/** Whether another object manages the user now. Merely naming the user in a spec is not enough. */
 export function isTakenOver(object: LiveEntity, { name }: Claim, caches: Caches): boolean {
   const other = entitiesOf(caches, resources.users, clusterKeyOf(object)).get(name);
   return other?.status?.userName !== undefined && other.metadata.uid !== object.metadata.uid;

@@ -18,7 +18,7 @@ import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
 import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 
-/** Proxies learn a password within ten seconds, and only then may clients get it. */
+/** Delay before clients get a new password. Proxies need up to ten seconds to learn the password. */
 const ANNOUNCING_MS = 15_000;
 /** Secrets that people have made are not watched, so they are polled. */
 const OWN_SECRET_POLL_MS = 30_000;
@@ -35,9 +35,9 @@ interface Facts {
   readonly cluster: ClusterView;
   /** The passwords that each broker group has; undefined if it has none or does not answer. */
   readonly known: readonly (Partial<Record<keyof Passwords, string | undefined>> | undefined)[];
-  /** After this site has taken over: the passwords that clients have. They replace generated ones. */
+  /** After a site takeover, the passwords that clients have. They are used instead of generated ones. */
   readonly inherited: Facts['known'][number];
-  /** The request for which the inherited password was made. */
+  /** The replacement request that produced the inherited password. */
   readonly doneRequest: string | undefined;
 }
 
@@ -131,7 +131,7 @@ function withInherited(
   return { data: { password, otherPassword }, rotation, replacedFor: request };
 }
 
-/** What else a client needs. Pods of other namespaces cannot mount the bundle of the cluster. */
+/** The connection details for clients. Pods in other namespaces cannot mount the cluster's CA bundle. */
 async function connectionOf(
   { clusterName: name, namespace, security, externalAddress }: ClusterView,
   context: Context,

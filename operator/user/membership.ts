@@ -12,7 +12,7 @@ import { whyNoSignIn } from './subjects.ts';
 export interface Membership extends Omit<BoundedRules, 'problems'> {
   /** Why nothing may be changed. */
   readonly refusal?: Stall | undefined;
-  /** What is left out of the spec. An existing user can still get a new password, or be disabled. */
+  /** The part of the spec that is ignored. An existing user can still be disabled or get a password. */
   readonly problem?: Stall | undefined;
 }
 
@@ -24,7 +24,7 @@ export function membershipOf(
 ): Membership {
   const { observed, scope } = seen;
   if (observed.brokers.every(({ found }) => found === undefined)) {
-    // If both reasons apply, report the name, because the object's author can correct it.
+    // If the object is a duplicate and its name is not allowed, report the name: its author can fix it.
     const isSecond = observed.olderDuplicate && scope.answers.length > 0 && !scope.awaited;
     const refusal = isSecond ? whyForeignUser(object, user, scope, []) : undefined;
     return { entries: [], tenant: undefined, refusal };

@@ -51,7 +51,7 @@ const kind: EntityKind<WholeUser> = {
   remove: (access, { address, name, signal }) => access.removeUser(address, name, signal),
 };
 
-/** A new grant makes more rules possible, and removing the grant takes these rules away. */
+/** Watches the tenants' grants, because a grant decides which rules a user may have. */
 const GRANTS: Follow = {
   resource: resources.tenants,
   matter: (tenant) => (tenant as LiveTenant).status?.granted ?? [],
@@ -101,7 +101,7 @@ async function reconcile(live: LiveEntity, context: Context): Promise<Outcome> {
   return earliestOf(said.requeueAfterMs);
 }
 
-/** The tenant is written to the status first, because any later step may fail. */
+/** Writes the tenant to the status first, because any later step may fail. */
 async function noteTenant(
   object: LiveEntity,
   tenant: string | undefined,
@@ -152,7 +152,7 @@ async function sync(
   };
 }
 
-/** The status names the tenant until the namespace, and the user on every broker group, have left it. */
+/** Keeps the tenant in the status until both the namespace and the user on all brokers have left it. */
 function claimOf(
   name: string,
   seen: Seen<WholeUser>,
@@ -181,7 +181,7 @@ async function wantedOf(user: User, context: Context): Promise<Wanted> {
   return unusable ? { unusable } : { name, clusterRef, brokerSets: [], deletionPolicy, tenant };
 }
 
-/** Undefined while no broker is to be changed. */
+/** Returns undefined while no broker should be changed. */
 async function findCredentials(
   object: LiveEntity,
   user: User | undefined,
@@ -204,7 +204,7 @@ async function findCredentials(
   );
 }
 
-/** The user as the other site has left it, if this object may have its password. */
+/** The user that the other site left on the brokers, if this object may use that user's password. */
 function findInherited(seen: Seen<WholeUser>): WholeUser | undefined {
   const { observed, scope } = seen;
   const [user] = usersOn(seen);
@@ -212,7 +212,7 @@ function findInherited(seen: Seen<WholeUser>): WholeUser | undefined {
   return scope.isTrusted || isOwn ? user : undefined;
 }
 
-/** An object in another namespace may take over only users of its own tenant. */
+/** An object outside the cluster's namespace may take over only the users of its own tenant. */
 function restricted(
   { observed, scope }: Seen<WholeUser>,
   problem: Stall | undefined,

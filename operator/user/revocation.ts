@@ -1,8 +1,8 @@
 /**
- * Takes rights from a claimed user: disables it, narrows its rules, or deletes it (ADR 64).
+ * Takes rights away from a managed user: disables the user, narrows its rules, or deletes it (ADR 64).
  *
- * Invariants: a revocation starts from what the brokers have, so it needs no valid spec, no Secret and
- * no membership; it never gives a right.
+ * Invariants: a revocation never grants a right. It starts from what the brokers have, so it needs no
+ * valid spec, no Secret and no tenant membership.
  */
 import type { WholeUser } from '../../client/mod.ts';
 import type { User } from '../../manifest/mod.ts';
@@ -41,8 +41,8 @@ interface Result {
 }
 
 /**
- * `sync` applies the spec, if the namespace is allowed to. It runs first, so that a new rule exists
- * before the wildcard that the rule replaces is removed.
+ * Runs `sync`, which applies the spec if the namespace is allowed, and then revokes. In this order, a
+ * new rule exists before the wildcard that it replaces is removed.
  */
 export async function withRevocation(
   facts: Facts,
@@ -65,7 +65,7 @@ export async function withRevocation(
     }));
   if (result.said.isSynced) return result;
   const said = withRefusals(result.said, await revoke(facts, context));
-  // A broker group may not have answered.
+  // Always check again later, because a broker group may not have answered.
   return { ...result, said: { ...said, requeueAfterMs: said.requeueAfterMs ?? 3 * RETRY_MS } };
 }
 
@@ -145,8 +145,8 @@ async function findScope(claim: Claim, context: Context): Promise<Scope | undefi
 }
 
 /**
- * While a Tenant is refused, invalid or in conflict, its users are treated as with `keepExistingRules`:
- * their applications keep working, but all other tenants are closed to them.
+ * The scope while a Tenant is refused, invalid or in conflict. As with `keepExistingRules`, its users'
+ * applications keep working, but have no access to other tenants.
  */
 function whileWaiting(claim: Claim, { answers, isTrusted, tenants }: Scope): Scope {
   const listing = tenantsWith(claim.tenants, claim.namespace).map(({ name }) => name);
@@ -162,7 +162,7 @@ function whileWaiting(claim: Claim, { answers, isTrusted, tenants }: Scope): Sco
   };
 }
 
-/** The brokers keep a member inside its tenant. */
+/** Leaves a tenant's user unchanged, because the brokers already confine it to its tenant. */
 function narrowed(user: WholeUser, scope: Scope | undefined): WholeUser {
   if (scope === undefined || user.tenant) return user;
   const policies = user.policies.flatMap((policy) => {
@@ -172,7 +172,7 @@ function narrowed(user: WholeUser, scope: Scope | undefined): WholeUser {
   return { ...user, policies };
 }
 
-/** The cache is also empty while the operator may not read Tenants. That must not stop applications. */
+/** Confirms with the API server, because the cache is also empty if Tenants may not be read. */
 async function isTakenBack(claim: Claim, { client }: Context): Promise<boolean> {
   if (namespaceState(claim) !== 'takenBack') return false;
   const { namespace, clusterName } = claim.cluster;

@@ -1,15 +1,16 @@
 /**
- * What a User notes at a standby. Pure.
+ * What a User records in its status at a standby site. Pure.
  *
- * The brokers do not say for which request a password was made. So a request counts as done if the
- * primary still served a while later. Other requests are carried out when this site takes over.
+ * The brokers do not say which replacement request produced a password. So a request counts as done if
+ * the primary was still serving a while later. Other requests are carried out when this site takes
+ * over.
  */
 import { annotations, hashText } from '../../manifest/mod.ts';
 import { timeText } from '../kube/mod.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 import { annotationOf, type EntityStatus, type LiveEntity } from '../topics-and-groups/kind.ts';
 
-/** Longer than it takes to announce a password, and to notice a dead link. */
+/** This is longer than it takes to announce a password and to notice a dead link between the sites. */
 const PENDING_MS = 30_000;
 const POLL_MS = 10_000;
 
@@ -33,7 +34,7 @@ export function noteStandby(
       };
 }
 
-/** The present request, if the other site has carried it out. */
+/** Returns the current password replacement request, if the other site has carried it out. */
 export function findDoneRequest(object: LiveEntity): string | undefined {
   const request = annotationOf(object, annotations.replacePassword.name);
   const { hash, pendingSince } = object.status?.passwordRequest ?? {};

@@ -12,7 +12,7 @@ import { type Caches, resources, type Stall } from '../kube/mod.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 import type { Seen } from '../topics-and-groups/observe.ts';
 
-/** A password is removed only when the cluster accepts its replacement, or when the spec says so. */
+/** Keeps the password until the cluster accepts the new sign-in method, or the spec disables it. */
 export function keepingPassword(
   user: User,
   { cluster, observed }: Seen<WholeUser>,

@@ -1,4 +1,4 @@
-/** The conditions that the controller of an add-on writes on an object of ours. Pure. */
+/** Reads the conditions that an add-on's controller writes on objects that we created. Pure. */
 import type { KubeObject } from '../kube/mod.ts';
 
 export interface AddOnCondition {
@@ -12,7 +12,7 @@ export interface AddOnCondition {
 
 const WORDS_LENGTH_MAX = 700;
 
-/** Leaves out the conditions about an earlier spec. */
+/** Returns only the conditions that describe the current generation of the spec. */
 export function currentConditions(
   { metadata: { generation } }: KubeObject,
   all: readonly AddOnCondition[] = [],

@@ -1,7 +1,7 @@
 /**
- * Carries out the plan of a workload and writes its status: objects first, then quiet actions, then
- * the one disruptive action. A failure in one stage does not stop the others. The status is written
- * after the actions that it describes, and the first failure is thrown at the end.
+ * Carries out the plan of a workload and writes its status. Objects are applied first, then the
+ * harmless actions run, then the one disruptive action. A failure in one stage does not stop the
+ * others. The status is written after the actions, and the first failure is thrown at the end.
  */
 import type { Condition, Unusable } from '../../manifest/mod.ts';
 import {
@@ -17,14 +17,13 @@ import { type ApiProblem, allRefusals, type Refusals } from './refusals.ts';
 import type { RollPlan } from './rolling-update/plan.ts';
 import { actAll, applyAll, type Stages, throwFailure, unsettledOf } from './stages.ts';
 
-/** What the actions have shown, for the status. */
+/** The results of the actions, for the status. */
 export interface Findings {
   readonly refusals: Refusals;
   /** Permanent refusals of the API server. */
   readonly problems: readonly ApiProblem[];
   /**
-   * Changes that were just made or attempted, each described for a person; their effect has not
-   * been observed yet.
+   * Descriptions of the changes that were just made or attempted, and whose effect is not observed yet.
    */
   readonly unsettled: readonly string[];
   readonly generation: number;
@@ -32,7 +31,6 @@ export interface Findings {
 
 interface Steps<Action> {
   readonly quiet: readonly Action[];
-  /** Never more than one. */
   readonly disruptive: Action | undefined;
   readonly roll: Pick<RollPlan, 'gates' | 'skipped'>;
   readonly isPaused: boolean;
@@ -87,7 +85,7 @@ export function actionsOf<Action>({
   return disruptive === undefined ? quiet : [...quiet, disruptive];
 }
 
-/** Writes into the status why nothing is done for an object with an invalid spec. */
+/** Reports in the status that the object is ignored because its spec is invalid. */
 export async function reportInvalidSpec(
   object: WorkloadObject<WithConditions>,
   context: Context,

@@ -32,7 +32,7 @@ export interface ClaimFacts {
   /** The value of the owner annotation; undefined for a claim that no pod of ours has used. */
   readonly owner: string | undefined;
   readonly drainedAt: string | undefined;
-  /** Absent in a copy of a claim, whose annotation names another UID. */
+  /** Absent if the claim is a copy of another claim, because the annotation then names another UID. */
   readonly tierId?: string;
   /** Whether the claim has the annotations that keep Argo CD from deleting it. */
   readonly isGuarded: boolean;
@@ -43,7 +43,7 @@ export interface ClaimFacts {
   /** The actual size; undefined before there is a volume. */
   readonly capacityBytes: number | undefined;
   readonly storageClass: string | undefined;
-  /** Whether the storage class that the claim needs next is missing; absent if not checked. */
+  /** Whether the storage class that the claim waits for or moves to is missing; absent if unchecked. */
   readonly isClassMissing?: boolean;
   readonly volumeAttributesClass: string | undefined;
   /** Since when the file system has been waiting to grow to the size of its volume. */
@@ -65,7 +65,7 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     owner: marks[annotations.owner.name],
     drainedAt: marks[annotations.drainedAt.name],
     ...tierIdOf(marks, metadata.uid),
-    // Any values count, because a person may have chosen others.
+    // Accept any values, because a person may have chosen other values than ours.
     isGuarded: Object.keys(leftByArgoCd).every((name) => marks[name] !== undefined),
     phase: phase === 'Bound' || phase === 'Lost' ? phase : 'Pending',
     volume: spec.volumeName,

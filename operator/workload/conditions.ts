@@ -1,7 +1,7 @@
 /**
- * The conditions that every kind of workload has. `Reconciling` and `Stalled` exist only while they
- * are true. A kind adds conditions and steps of its own. Why a pod does not start comes from
- * `pod-facts.ts`, and why it cannot be created from `pod-events.ts`. Pure.
+ * The conditions that every kind of workload has. `Reconciling` and `Stalled` exist only while they are
+ * true. Each kind adds its own conditions and steps. `pod-facts.ts` explains why a pod does not start,
+ * and `pod-events.ts` explains why a pod cannot be created. Pure.
  */
 import type { ReasonOf, StatedCondition } from '../../manifest/mod.ts';
 import type { Stall } from '../kube/mod.ts';
@@ -26,12 +26,12 @@ interface DisruptiveStep {
   readonly message?: string;
 }
 
-/** What a kind of workload adds. */
+/** The conditions that are specific to one kind of workload. */
 export interface OwnConditions {
   readonly ready: (isStalled: boolean) => StatedCondition;
   /** The step that is under way; called only when nothing is stalled. */
   readonly reconciling: () => StatedCondition<'Reconciling'> | undefined;
-  /** A problem that only this kind knows and only a person can solve. */
+  /** A problem that is specific to this kind, and that only a person can solve. */
   readonly stuck?: Stall | undefined;
   /** Whether clients wait while a pod is replaced. */
   readonly isRisky: boolean;
@@ -41,7 +41,7 @@ export interface OwnConditions {
 export function workloadConditions(facts: WorkloadFacts, own: OwnConditions): StatedCondition[] {
   const { workload, plan, refusals } = facts;
   const wanted = workload.units.filter(({ isWanted }) => isWanted);
-  // After a change, Kubernetes tries again: the last failure may be about the former template.
+  // Ignore creation failures right after a change, because they may concern the previous template.
   const failures =
     facts.unsettled.length > 0
       ? new Set<string>()
@@ -92,10 +92,7 @@ function hasSettings({ name, pod }: ObservedUnit, { settingsHashes }: WorkloadFa
   return pod?.configApplied === settingsHashes.get(name);
 }
 
-/**
- * Claims of another owner that have the names which a unit needs. The unit is not created while
- * they exist.
- */
+/** Claims that have a name that a unit needs, but another owner. They block the unit's creation. */
 function foreignClaims(units: readonly ObservedUnit[]): VolumeProblem[] {
   return units.flatMap(({ foreign }) =>
     foreign?.reason === 'IdentityMismatch'
@@ -118,7 +115,7 @@ function beingDeleted(
   });
 }
 
-/** `Ready`, while some units do not serve. */
+/** The `Ready` condition while some units do not serve. */
 export function notReadyCondition(
   down: readonly ObservedUnit[],
   { isStalled, why = down.map(whyNotServing) }: { isStalled: boolean; why?: readonly string[] },
@@ -132,7 +129,6 @@ export function notReadyCondition(
   };
 }
 
-/** `Reconciling`, for a step that is under way. */
 export function underWay(
   reason: ReasonOf<'Reconciling'>,
   message: string,
@@ -150,9 +146,9 @@ type Steps =
   | 'configuring';
 
 /**
- * The steps that every kind of workload has, each undefined unless it is under way. A kind puts
- * them in order, and `Reconciling` names the first. That condition is set from the first status of
- * a generation on, because tools wait for it.
+ * The steps that every kind of workload has. A step is undefined unless it is in progress. Each kind
+ * orders the steps, and `Reconciling` names the first. `Reconciling` is already set in the first status
+ * of a generation, because tools wait for it.
  */
 export function stepsUnderWay({
   workload: { units },
@@ -217,7 +213,7 @@ function expanding({ volumes }: WorkloadFacts['plan']): StatedCondition<'Reconci
   return underWay('ExpandingVolumes', growing.map(({ message }) => message).join('; '));
 }
 
-/** Problems of claims that solve themselves in time. */
+/** Problems of claims that go away without help. */
 const TRANSIENT_PROBLEMS: readonly VolumeProblem['reason'][] = [
   'Expanding',
   'FileSystemResizePending',
@@ -236,13 +232,13 @@ function configuring(
 export interface StallCauses {
   /** Why objects cannot be made, the most important problem first. */
   readonly problems: readonly Stall[];
-  /** Keys of the settings that were refused, each with the reason; `''` for all of them together. */
+  /** The refused settings, each with the reason. The key `''` means all settings together. */
   readonly refused: readonly (readonly [key: string, why: string])[];
   /** A pod that does not start. A refused key may be the cause, so refused keys come first. */
   readonly stuck: Stall | undefined;
 }
 
-/** The first of the causes, as the condition `Stalled`. */
+/** Builds the condition `Stalled` from the first cause. */
 export function stalledCondition({
   problems: [problem],
   refused,
@@ -260,9 +256,8 @@ function refusedKeys(refused: StallCauses['refused']): Stall | undefined {
 }
 
 /**
- * A generation may be unfinished although no pod looks outdated: right after a StatefulSet has
- * changed, and until Kubernetes has processed its newest template, it is unknown whether its pods
- * are outdated.
+ * Reports work in progress while it is unknown whether pods are outdated. This is the case after a
+ * StatefulSet has changed, until Kubernetes has processed its newest template.
  */
 export function unseenCondition(
   unsettled: readonly string[],

@@ -10,8 +10,8 @@ import {
 } from '../kube/mod.ts';
 
 /**
- * Whether the namespace is being deleted. Without the right to read it, a dry run creates an object
- * in it, which the API server refuses while the namespace is being deleted.
+ * Whether the namespace is being deleted. If the operator may not read the namespace, it creates an
+ * object there as a dry run. The API server refuses that while the namespace is being deleted.
  */
 export async function isTerminating(
   namespace: string,

@@ -10,7 +10,7 @@ import type { HeldGate } from './gates.ts';
 
 interface WorkloadStatus {
   readonly conditions?: readonly Condition[];
-  /** Names of the gates that hold the next step. */
+  /** The names of the gates that block the next step. */
   readonly gates?: readonly string[];
   readonly replicas?: number;
   readonly updatedReplicas?: number;
@@ -26,7 +26,7 @@ export interface Change {
   readonly skipped: readonly string[];
 }
 
-/** Changes of a condition that are worth an event. */
+/** A change of a condition that causes an event. */
 interface Row {
   readonly type: ConditionType;
   readonly isSaid: (before: Condition | undefined, after: Condition | undefined) => boolean;
@@ -106,13 +106,13 @@ function findRollChange(
     const risk = find(after, 'AvailabilityRisk');
     return ['RollStarted', risk?.status === 'True' ? risk.message : 'pods are to be replaced'];
   }
-  // Right after another change, it is unknown which pods are outdated.
+  // Check the pod counts, because right after another change it is unknown which pods are outdated.
   const { replicas = 0, updatedReplicas = 0 } = after;
   const isCurrent = replicas > 0 && updatedReplicas >= replicas;
   return isCurrent ? ['RollFinished', 'every pod is current'] : undefined;
 }
 
-/** `Reconciling` is not enough: it names only one step, and none during a pause or a stall. */
+/** Does not rely on `Reconciling`, which names only one step, and none during a pause or stall. */
 function isRolling(status: WorkloadStatus): boolean {
   const { gates = [], groupStatus = [] } = status;
   return (
@@ -149,7 +149,7 @@ export interface Report {
   readonly message: string;
 }
 
-/** Records an event; its type is that of its reason in the vocabulary. */
+/** Records an event. The vocabulary defines the event's type for each reason. */
 export function report(
   { events }: Pick<Context, 'events'>,
   object: KubeObject,

@@ -10,7 +10,7 @@ export interface HeldGate {
   readonly message: string;
 }
 
-/** Held for as long as a person has paused changes. */
+/** The gate that blocks while a person has paused changes. */
 export function pauseGates(isPaused: boolean): HeldGate[] {
   if (!isPaused) return [];
   return [{ gate: 'NotPaused', message: `the annotation ${annotations.paused.name} is set` }];
@@ -24,7 +24,7 @@ export function skippedGates(
   return new Set(names.filter((name): name is Gate => Object.hasOwn(gates, name)));
 }
 
-/** The names in an annotation, which are separated by commas. */
+/** Parses the comma-separated names in an annotation. */
 export function listedNames(text: string | undefined): ReadonlySet<string> {
   return new Set((text ?? '').split(',').map((name) => name.trim()));
 }

@@ -1,12 +1,12 @@
-/** What the node of a pod says: its zone, and whether it still exists and can run the pod. */
+/** Reads the node of a pod: its zone, and whether the node still exists and can run the pod. */
 import { ZONE_LABEL } from '../../manifest/mod.ts';
 import { type Context, KubeError, type KubeObject, resources } from '../kube/mod.ts';
 import type { LivePod, PodFacts } from './pod-facts.ts';
 
 /**
- * Pods may be force-deleted only when their node is `Gone` or `OutOfService`, because then it
- * certainly runs nothing. An `Unreachable` node may still run its pods, and ends those that were
- * deleted meanwhile when it is back.
+ * Pods may be force-deleted only if their node is `Gone` or `OutOfService`, because only then is it
+ * certain that they have stopped. An `Unreachable` node may still run its pods. When it is back, it
+ * stops the pods that were deleted meanwhile.
  */
 export type NodeState = 'Present' | 'Unreachable' | 'Gone' | 'OutOfService' | 'Unknown';
 
@@ -28,7 +28,7 @@ export async function nodeState(
     return state === 'Present' && isCutOff ? 'Unreachable' : state;
   } catch (error) {
     if (error instanceof KubeError && error.status === 403) {
-      // With only namespaced Roles, nodes cannot be read, so the status of the pod is used.
+      // Namespaced Roles do not allow reading nodes, so use the status of the pod.
       return isCutOff ? 'Unreachable' : 'Unknown';
     }
     throw error;

@@ -23,7 +23,7 @@ import { findVolumeLoss } from './volumes/reach.ts';
 type Troubles = Pick<ObservedUnit, 'creationFailure' | 'node' | 'volumeLoss' | 'zone'>;
 type UnitObjects = Pick<ObservedUnit, 'name' | 'set' | 'pod' | 'claims' | 'was'>;
 
-/** Adds to each unit why it has no pod, or what is known of its node and its volume. */
+/** Adds to each unit why it has no pod, or what is known about the unit's node and volume. */
 export function withTroubles<Unit extends UnitObjects>(
   units: readonly Unit[],
   namespace: string,
@@ -38,7 +38,7 @@ export function withTroubles<Unit extends UnitObjects>(
     const failure = failures.get(set.uid) ?? findCreationFailure(context, namespace, set);
     failures.set(set.uid, failure);
     if ((await failure) === undefined) return undefined;
-    // A success event comes late or never, and the cache may not have the new pod yet.
+    // Ask the API server for the pod: a success event may never come, and the cache may be behind.
     const pod = await context.client.find(resources.pods, { namespace, name });
     return pod === undefined ? failure : undefined;
   };
@@ -59,7 +59,7 @@ export function withTroubles<Unit extends UnitObjects>(
 
 const REPLACEMENT_MS = 5000;
 
-/** Until Kubernetes has tried to replace a pod, the last failure may belong to an earlier pod. */
+/** Whether the pod was deleted so recently that the last failure may belong to an earlier pod. */
 function wasJustDeleted({ was }: UnitObjects, nowMs: number): boolean {
   return (
     was?.operation !== undefined && nowMs - Date.parse(was.operation.startedAt) < REPLACEMENT_MS
@@ -68,7 +68,7 @@ function wasJustDeleted({ was }: UnitObjects, nowMs: number): boolean {
 
 interface ClaimOptions {
   readonly storage: StorageSpec;
-  /** Whether there may be a claim that no cache has yet. */
+  /** Whether a claim may exist that is not in the cache yet. */
   readonly isNew?: boolean;
 }
 
@@ -102,13 +102,12 @@ export interface LiveConfigMap extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** The properties in the role's file in a ConfigMap. */
+/** Parses the configuration file `file` in a ConfigMap. */
 export function propertiesIn(map: LiveConfigMap | undefined, file: string): Properties | undefined {
   const text = map?.data?.[file];
   return text === undefined ? undefined : parseRoleFile(text, file);
 }
 
-/** All pods of the component with this name. */
 export function podsOfComponent(
   component: Component,
   { namespace, name }: { readonly namespace: string; readonly name: string },

@@ -36,7 +36,7 @@ export interface Workload {
   readonly storage: StorageSpec;
   readonly recovery: RecoverySpec;
   readonly units: readonly ObservedUnit[];
-  /** By the name of the unit. */
+  /** The data that only one unit has, by unit name. */
   readonly keptData?: ReadonlyMap<string, KeptData>;
   /** Whether the workload should have no pods for now. */
   readonly isSuspended: boolean;
@@ -49,13 +49,13 @@ export interface Workload {
   readonly conditions: readonly Condition[];
 }
 
-/** What differs between kinds of workloads. */
+/** The planning rules that differ between kinds of workloads. */
 export interface PlanRules
   extends Pick<
     RollOptions,
     'unavailableMax' | 'settleMs' | 'progressDeadlineMs' | 'othersGate' | 'mustAnswer'
   > {
-  /** Whose data the volume of a unit holds. */
+  /** Returns the expected owner of the data on a unit's volume. */
   readonly dataOwnerOf: (unit: ObservedUnit) => string;
   /**
    * Whether clients are interrupted while a pod is replaced. The status announces that in advance.
@@ -63,7 +63,7 @@ export interface PlanRules
   readonly isRisky: boolean;
   /** Further gates that keep pods from being replaced. */
   readonly held?: readonly HeldGate[];
-  /** Such gates for single units, by the name of the unit. */
+  /** Gates that keep only one unit's pod from being replaced, by unit name. */
   readonly heldByUnit?: ReadonlyMap<string, readonly HeldGate[]>;
 }
 
@@ -74,18 +74,18 @@ export interface UnitPlan {
   /** Why the pod of a unit must not stop, by the name of the unit. */
   readonly lastCopies: ReadonlyMap<string, string>;
   readonly isPaused: boolean;
-  /** Whether every wanted unit has a ready pod of the newest template, and no roll is under way. */
+  /** Whether every wanted unit has a ready pod of the newest template, and no rolling update runs. */
   readonly isUpToDate: boolean;
 }
 
-/** What the plan of every kind has. */
+/** The fields that the plans of all kinds share. */
 export interface WorkloadPlan<Quiet = QuietUnitAction, Disruptive = DisruptiveUnitAction>
   extends UnitPlan {
   readonly quiet: readonly Quiet[];
   readonly disruptive: Disruptive | undefined;
   /** Keys of `config` that the role would refuse, with the reason. */
   readonly refusedKeys: ReadonlyMap<string, string>;
-  /** Hash of the live settings that each process should have, by unit. */
+  /** By unit name, the hash of the live settings that the unit's process should have. */
   readonly settingsHashes: ReadonlyMap<string, string>;
 }
 
@@ -159,7 +159,7 @@ function rollOf(
   );
 }
 
-/** What the volume of a unit means for its pod. */
+/** How the state of a unit's volume affects the replacement of its pod. */
 function volumeFacts(
   { name, setName, claims }: ObservedUnit,
   { volumes, replacements, lastCopies: copies }: Parts,
@@ -183,7 +183,7 @@ interface DisruptionRules<Own> {
   readonly freesLostPods?: boolean;
 }
 
-/** Chooses the one disruptive step: first lost pods, then broken ones, outdated ones last. */
+/** Chooses the one disruptive step. Lost pods come first, then broken pods, then outdated pods. */
 export function chooseDisruption<Own = never>(
   units: readonly ObservedUnit[],
   { volumes, roll, lastCopies: copies, isPaused }: UnitPlan,
@@ -199,8 +199,8 @@ export function chooseDisruption<Own = never>(
 }
 
 /**
- * Recreates a StatefulSet only after the status has noted this step, so that an operator that finds no
- * StatefulSet knows why.
+ * Recreates a StatefulSet only after the status has recorded this step. If the operator then finds no
+ * StatefulSet, it knows why.
  */
 function notedRecreate(
   units: readonly ObservedUnit[],
@@ -218,15 +218,14 @@ function notedRecreate(
 export interface SettingsRules<Unit> {
   readonly annotations: Workload['annotations'];
   readonly keys: KeyTable;
-  /** Version of the operator, whose defaults `keys` has. */
+  /** The operator's version. `keys` has the defaults of this version. */
   readonly version: string;
-  /** Port of the processes. */
   readonly port: number;
-  /** Role for the label of the pod; the label stays unchanged without it. */
+  /** Returns the value for the pod's role label. If this is absent, the label stays unchanged. */
   readonly roleOf?: (unit: Unit) => string | undefined;
 }
 
-/** Live settings that running processes have to be sent, by unit; only for those that answered. */
+/** Plans which live settings to send to each unit. Skips units whose process did not answer. */
 export function planSettings<Unit extends ObservedUnit>(
   units: readonly Unit[],
   propertiesOf: (unit: Unit) => Properties | undefined,
@@ -250,7 +249,7 @@ export function planSettings<Unit extends ObservedUnit>(
   return settingsPlans;
 }
 
-/** Actions of every kind that do not interrupt clients; none while changes are paused. */
+/** The actions that all kinds share and that do not interrupt clients. None run during a pause. */
 export function quietActions(
   { volumes: { guard, change }, isPaused }: UnitPlan,
   settingsPlans: ReadonlyMap<string, SettingsPlan>,

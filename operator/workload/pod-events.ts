@@ -26,7 +26,7 @@ interface LiveEvent extends KubeObject {
 
 type Client = Pick<Context, 'client'>;
 
-/** Empty without the right to read events. */
+/** Returns an empty list if the operator may not read events. */
 async function listEvents(
   { client }: Client,
   namespace: string,
@@ -63,7 +63,7 @@ export async function findCreationFailure(
   return said.find((event) => event.reason === FAILED && eventTimeMs(event) === newestMs)?.note;
 }
 
-/** Whether only a person can solve such a failure. Pure. */
+/** Returns a problem if only a person can fix this failure to create a pod. Pure. */
 export function creationProblem(failure: string): ApiProblem | undefined {
   if (isQuota(failure)) return { reason: 'QuotaExceeded', message: failure };
   const isInvalid = failure.includes('violates PodSecurity') || failure.includes('is invalid');
@@ -81,7 +81,7 @@ const START_WARNINGS: readonly string[] = [
   'FailedToRetrieveImagePullSecret',
 ];
 
-/** The events of a pod that is not ready are read only from this age on. */
+/** The events of an unready pod are read only after the pod has reached this age. */
 const SLOW_START_MS = 5_000;
 
 /** For a pod that is slow to start, adds the node's warnings to the pod's `trouble`. */
@@ -109,7 +109,7 @@ export async function withWarning(
 
 const EVICTED: readonly string[] = ['Evicted', 'Preempted', 'TaintManagerEviction'];
 
-/** Why a node evicted the pod with that UID, in the node's words; undefined when none did. */
+/** If a node evicted the pod with this UID, returns the node's message. */
 export async function findEviction(
   client: Client,
   namespace: string,
@@ -120,7 +120,7 @@ export async function findEviction(
   return found === undefined ? undefined : (found.note ?? 'the pod was evicted');
 }
 
-/** Pods of one name that nodes evicted one after another. */
+/** The evictions of successive pods that had the same name. */
 export interface Evictions {
   readonly pod: string;
   readonly timesMs: readonly number[];
@@ -130,7 +130,7 @@ export interface Evictions {
 
 const EVICTIONS_WITHIN_MS = 3_600_000;
 
-/** The evictions of all pods that had that name within an hour. */
+/** Lists the evictions, within the last hour, of all pods that had this name. */
 export async function listEvictions(
   { client, clock }: Pick<Context, 'client' | 'clock'>,
   namespace: string,
@@ -146,7 +146,7 @@ export async function listEvictions(
   return { pod, timesMs: [...each.values()], message: recent.at(-1)?.note };
 }
 
-/** A pod that is evicted again and again needs a person: its node cannot run it. Pure. */
+/** Reports a pod that is evicted repeatedly. Its node cannot run it, so a person must act. Pure. */
 export function evictedStall(pods: readonly Evictions[]): Stall | undefined {
   for (const { pod, timesMs, message = 'nothing says why' } of pods) {
     const [firstMs] = timesMs;

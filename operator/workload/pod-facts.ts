@@ -70,7 +70,7 @@ export interface PodFacts {
   readonly configApplied: string | undefined;
   readonly roleLabel: string | undefined;
   readonly hasInSyncLabel?: boolean;
-  /** Version of Gantry that it runs. */
+  /** The Gantry version that the pod runs. */
   readonly version: string | undefined;
   readonly owners: readonly OwnerReference[];
 }
@@ -98,7 +98,7 @@ export function podFacts({ metadata, spec = {}, status = {} }: LivePod): PodFact
   };
 }
 
-/** Why the pod does not run, if that is known. The last report of a silent node is out of date. */
+/** Why the pod does not run, if known. Ignores the last report of a node that does not answer. */
 export function findCause({ isCutOff: isSilent, node, trouble }: PodFacts): string | undefined {
   return isSilent ? `its node ${node} does not answer` : trouble?.message;
 }
@@ -117,7 +117,7 @@ const PULL_FAILURES: readonly string[] = [
   'ErrImageNeverPull',
 ];
 
-/** Every pod waits for these reasons at first. */
+/** The waiting reasons that every pod has while it starts normally. */
 const USUAL: readonly string[] = ['', 'ContainerCreating', 'PodInitializing'];
 
 type PodStatus = NonNullable<LivePod['status']>;
@@ -151,9 +151,7 @@ function placeTrouble(status: PodStatus): Trouble | undefined {
   return { reason: 'Unschedulable', message: scheduled.message ?? 'no node takes the pod' };
 }
 
-/**
- * Exit code of a broker whose store belongs to another broker, as in the reference of exit codes.
- */
+/** The documented exit code of a broker whose store belongs to another broker. */
 export const WRONG_IDENTITY = 8;
 
 /** A container that exits after this many restarts is in a crash loop. */
@@ -170,7 +168,7 @@ function lastEnd({ state, lastState }: ContainerStatus): ContainerState['termina
   return state?.terminated ?? lastState?.terminated;
 }
 
-/** Undefined for an exit that may be accidental. */
+/** Classifies a container's exit. Returns undefined if the exit may be a one-off. */
 function whyEnded(container: ContainerStatus): 'CrashLoop' | 'IdentityMismatch' | undefined {
   const { state, restartCount = 0 } = container;
   const ended = lastEnd(container);

@@ -1,10 +1,10 @@
-/** Lets the platform choose the user and group ids of pods, if it assigns them and would refuse ours. */
+/** Omits our user and group ids for pods if the platform assigns its own ids and would refuse ours. */
 import type { PodOptions } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
 
 const NO_IDS = { runAsUser: null, runAsGroup: null, fsGroup: null };
 
-/** Ids that the spec names stay. */
+/** Keeps the ids that the spec sets explicitly. */
 export async function withPodUser<T extends { readonly spec: { readonly pod: PodOptions } }>(
   manifest: T,
   { platform, signal }: Context,

@@ -28,13 +28,13 @@ import type { Refusals } from './refusals.ts';
 import { keepsPods, type RenderedBy, renderedNote, renderingOf } from './rendered-by.ts';
 import { ignoreStuckAfterChange } from './rolling-update/plan.ts';
 
-/** Interval while steps follow each other, such as a pod that settles. */
+/** The reconcile interval while work is in progress, for example while a pod settles. */
 export const BUSY_MS = 2000;
 
 export interface WorkloadOptions {
-  /** The options of the role, for the keys in its file. */
+  /** The known options of the role, used to check the keys in its configuration file. */
   readonly keys: KeyTable;
-  /** The repository of images that no manifest names. */
+  /** The image repository to use if a manifest names no image. */
   readonly images: string;
 }
 
@@ -42,7 +42,6 @@ interface LiveWorkload<Status> extends KubeObject {
   readonly status?: Status;
 }
 
-/** Everything that belongs to one reconcile. */
 export interface ReconcilePass<Live, Manifest, Observed, Plan> {
   readonly object: Live;
   readonly manifest: Manifest;
@@ -71,9 +70,9 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
     pass: ReconcilePass<Live, Manifest, Observed, Plan>,
     status: Status,
   ) => void;
-  /** When to reconcile again because of steps that only this kind has. */
+  /** The delay until the next reconcile, if a step that is specific to this kind needs one. */
   readonly requeueAfterMs?: (plan: Plan) => number | undefined;
-  /** The longest time between two reconciles, if it is not the usual one. */
+  /** The maximum time between two reconciles, if it differs from the default. */
   readonly pollMs?: (manifest: Manifest) => number | undefined;
 }
 
@@ -146,7 +145,7 @@ const WORK_MS = 5000;
 /** Processes cannot be watched, so their state, such as a full disk, is polled at this interval. */
 const POLL_MS = 10_000;
 
-/** When to reconcile again: soon, while anything is under way or missing. */
+/** Chooses when to reconcile again. The delay is short while anything is in progress or missing. */
 export function outcomeOf({
   conditions = [],
 }: {
@@ -159,8 +158,8 @@ export function outcomeOf({
 }
 
 /**
- * A change of a pod or claim reconciles the object that its labels name. Owner references do not
- * help: pods belong to their StatefulSet, and claims have no owner.
+ * When a pod or claim changes, reconciles the object that its labels name. Owner references cannot be
+ * used, because pods belong to their StatefulSet and claims have no owner.
  */
 export function followUnits(component: Component): Follow[] {
   const keysOf: Follow['keysOf'] = ({ metadata: { namespace, labels: own } }) => {

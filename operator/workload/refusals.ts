@@ -20,13 +20,13 @@ export function allRefusals(some: readonly Refusals[]): Refusals {
   };
 }
 
-/** A refusal of the API server, for the person who wrote the object. */
+/** A refusal by the API server, worded for the author of the object. */
 export interface ApiProblem {
   readonly reason: StalledReason;
   readonly message: string;
 }
 
-/** Undefined for errors that a retry may solve. */
+/** Returns undefined if a retry may solve the error. */
 export function findApiProblem(error: unknown, what: string): ApiProblem | undefined {
   if (error instanceof ForeignObjectError) {
     return { reason: 'ForeignObject', message: error.message };
@@ -45,7 +45,7 @@ export function makesPods(kind: string): boolean {
   return kind === 'StatefulSet' || kind === 'Deployment';
 }
 
-/** An unknown field or an invalid quantity: server-side apply answers these with status 500. */
+/** Whether the error is an unknown field or invalid quantity. Server-side apply reports these as 500. */
 function isUntyped(message: string): boolean {
   return (
     message.includes('typed patch object') || message.includes('unable to convert unstructured')

@@ -17,7 +17,7 @@ interface Component extends KubeObject {
   readonly status?: { readonly renderedBy?: RenderedBy };
 }
 
-/** `referred`: what the templates take from other objects. */
+/** `referred` holds the values that the pod templates take from other objects. */
 export function renderingOf(
   { metadata }: KubeObject,
   operator: string,
@@ -47,7 +47,7 @@ export function hasTurn({ metadata }: KubeObject, operator: string): boolean {
   return metadata.annotations?.[annotations.turn.name] === operator;
 }
 
-/** For the status of a component whose pods all have the newest templates. */
+/** Builds `status.renderedBy`. Call this only if all pods have the newest templates. */
 export function renderedNote({ status }: Component, now: Rendering, nowMs: number): RenderedBy {
   const before = status?.renderedBy;
   return { ...now, since: before?.operator === now.operator ? before.since : timeText(nowMs) };

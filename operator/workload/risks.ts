@@ -1,4 +1,4 @@
-/** What the loss or the drain of a node would do now: the conditions `Spread` and `EvictionBlocked`. Pure. */
+/** The conditions `Spread` and `EvictionBlocked`: the effect of losing or draining a node now. Pure. */
 import type { StatedCondition } from '../../manifest/mod.ts';
 import { isNew, type ObservedUnit } from './unit.ts';
 
@@ -63,7 +63,7 @@ export function evictionCondition(blocked: readonly Eviction[]): StatedCondition
   return { type, status: 'True', reason, message: blocked.map((one) => one.message).join('; ') };
 }
 
-/** For a budget that allows one pod to be unavailable. */
+/** Explains why unready pods block evictions, given a budget that allows one unavailable pod. */
 export function blockedByUnready(units: readonly ObservedUnit[]): Eviction[] {
   const wanted = units.filter(({ isWanted }) => isWanted);
   const down = wanted.filter(({ pod }) => pod?.isReady !== true);

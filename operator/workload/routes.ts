@@ -1,6 +1,6 @@
 /**
- * Keeps the Gateway API routes of an object, and reads what their Gateways say. An object without
- * routes needs neither their CRDs nor rights for them.
+ * Reconciles the Gateway API routes of an object, and reads the Gateways' verdicts on them. An object
+ * without routes needs neither the routes' CRDs nor permissions for them.
  */
 import {
   applyChild,
@@ -32,7 +32,7 @@ interface LiveRoute extends KubeObject {
   };
 }
 
-/** Also deletes the owner's other routes of `kinds`. Throws errors that a retry may solve. */
+/** Applies the routes, and deletes the owner's other routes of `kinds`. Throws retryable errors. */
 export async function keepRoutes(
   routing: Routing,
   kinds: readonly Resource[],
@@ -89,7 +89,7 @@ async function removeOthers(
   try {
     if (await served.has(resource, context)) await sweep(context, object, resource, kept);
   } catch (error) {
-    // Without the rights or without the CRD, no route of the operator can exist.
+    // If the permission or the CRD is missing, the operator cannot have created a route.
     if (!(error instanceof KubeError && [403, 404].includes(error.status))) throw error;
   }
 }

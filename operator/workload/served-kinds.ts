@@ -7,10 +7,10 @@ import type { Context, Resource } from '../kube/mod.ts';
 const KEPT_MS = 30_000;
 
 export class ServedKinds {
-  /** By plural; bounded by the kinds of add-ons in the table of resources. */
+  /** Keyed by the resource's plural name. Bounded by the add-on kinds in the table of resources. */
   readonly #known = new Map<string, { readonly isServed: boolean; readonly sinceMs: number }>();
 
-  /** Throws the error of the API server when it cannot answer. */
+  /** Throws a `KubeError` if the API server cannot answer. */
   async has(resource: Resource, { client, clock }: Pick<Context, 'client' | 'clock'>) {
     const known = this.#known.get(resource.plural);
     if (known !== undefined && clock.monotonicMs() - known.sinceMs < KEPT_MS) return known.isServed;

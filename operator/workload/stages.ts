@@ -15,7 +15,7 @@ import {
 import { report } from './events.ts';
 import { type ApiProblem, findApiProblem, makesPods } from './refusals.ts';
 
-/** Children of one object that are applied at once. */
+/** Maximum number of one object's children that are applied in parallel. */
 const APPLIES_AT_ONCE = 4;
 
 export interface Stages {
@@ -27,14 +27,14 @@ export interface Stages {
 
 export interface Applied {
   readonly problems: readonly ApiProblem[];
-  /** Kind and name of workloads that were just changed: the effect on pods is not known yet. */
+  /** The kind and name of each workload that was just changed. The effect on pods is not known yet. */
   readonly changed: readonly string[];
 }
 
 /**
- * Applies every object by itself, so that a refused one does not stop the others. Workloads are
- * applied last, and not at all while a ConfigMap that they mount could not be written: their pods
- * would start with the old file, and nothing would restart them for the new one.
+ * Applies each object separately, so that one refusal does not stop the others. Workloads are applied
+ * last, and are skipped if a ConfigMap that they mount could not be written. Their pods would start
+ * with the old file, and nothing would restart them later.
  */
 export async function applyAll(
   { context, object, failures }: Stages,
@@ -100,7 +100,7 @@ function mountsAny(workload: Mounting, configMaps: readonly Desired[]): boolean 
   return configMaps.some(({ metadata }) => mounted?.includes(metadata.name) === true);
 }
 
-/** The changes that the status must not report as done: the ones just made, and the failed ones. */
+/** Describes the changes that were just made or have failed. The status must not call them done. */
 export function unsettledOf({ failures }: Stages, { changed }: Applied): string[] {
   const failed = failures.map(({ message }) => `it is tried again: ${message}`);
   return [...changed.map((name) => `${name} was just changed`), ...failed];
@@ -127,12 +127,12 @@ export async function actAll<Action extends { readonly kind: string }, Result>(
   return results;
 }
 
-/** The reconcile is repeated, with a longer delay each time. */
+/** Throws the first failure, so that the reconcile is repeated with a growing delay. */
 export function throwFailure({ failures: [failure] }: Stages): void {
   if (failure !== undefined) throw failure;
 }
 
-/** The object belongs to a deleted owner of the same name, and is being deleted too. */
+/** Whether the object belongs to a deleted owner of the same name, and so will be deleted too. */
 function isOfFormerOwner({ kind, metadata }: KubeObject, error: unknown): boolean {
   if (!(error instanceof ForeignObjectError)) return false;
   const { controller } = error;

@@ -22,8 +22,8 @@ export interface SetFacts {
   readonly uid: string;
   readonly replicas: number;
   /**
-   * The revision that its pods should have. Undefined until Kubernetes has processed the newest
-   * template: before that, it is unknown which pods are outdated.
+   * The revision that the set's pods should have. Undefined until Kubernetes has processed the newest
+   * template. Until then, it is unknown which pods are outdated.
    */
   readonly updateRevision: string | undefined;
   /** Whether the set was changed, and Kubernetes has not tried to create pods from the change yet. */

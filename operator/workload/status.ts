@@ -71,7 +71,7 @@ export function stalledPhase(serves: boolean): Phase {
   return serves ? 'Degraded' : 'Failed';
 }
 
-/** A StatefulSet that was deleted without its pods stays noted until the new one exists. */
+/** The status note that a StatefulSet is being recreated. It stays until the new StatefulSet exists. */
 export function recreateNote(
   { setName, set, was }: ObservedUnit,
   { volumes }: Pick<WorkloadFacts['plan'], 'volumes'>,
@@ -81,7 +81,7 @@ export function recreateNote(
   return set === undefined ? was?.pendingRecreate : undefined;
 }
 
-/** The replacement of a pod is noted from its deletion until the new one has settled. */
+/** The status note that a pod is being replaced. It stays until the new pod has settled. */
 export function operationNote<Noted extends Deletion>(
   { name, pod, was }: Pick<ObservedUnit, 'name' | 'pod'> & WithOperation<Noted>,
   { disruptive, roll }: Pick<WorkloadFacts['plan'], 'disruptive' | 'roll'>,

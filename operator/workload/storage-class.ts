@@ -9,7 +9,7 @@ interface StorageClass extends KubeObject {
 
 type Asking = Pick<Context, 'client'>;
 
-/** Returns undefined if that is unknown; the operator then tries to grow the claim. */
+/** Whether the class lets volumes grow. If unknown (undefined), the operator tries to grow the claim. */
 export async function findExpandable(
   context: Asking,
   name: string | undefined,

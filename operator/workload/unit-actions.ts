@@ -17,7 +17,7 @@ import type { ChangeClaim, OrphanStatefulSet } from './volumes/plan.ts';
 
 export type QuietUnitAction = ChangeClaim | GuardClaim | MarkPod | SendSettings;
 
-/** Removes something that clients may be using: at most one per reconcile. */
+/** An action that removes something that clients may be using. At most one runs per reconcile. */
 export type DisruptiveUnitAction = DeletePod | ForceDeletePod | OrphanStatefulSet;
 
 export type UnitAction = QuietUnitAction | DisruptiveUnitAction;

@@ -15,29 +15,29 @@ export interface ObservedUnit {
   readonly name: string;
   /** Whether the spec asks for the unit; other units are being removed. */
   readonly isWanted: boolean;
-  /** Name of the StatefulSet that makes its pod. */
+  /** Name of the StatefulSet that creates the unit's pod. */
   readonly setName: string;
   readonly set: SetFacts | undefined;
   readonly pod: PodFacts | undefined;
   readonly claims: readonly ClaimFacts[];
   /**
-   * An object of another owner that has a name which the unit needs. While it exists, no object of
-   * the unit is changed.
+   * An object that has a name that the unit needs, but another owner. While that object exists, none of
+   * the unit's objects is changed.
    */
   readonly foreign: Foreign | undefined;
-  /** Why Kubernetes cannot create its pod or claims; looked up only while there is no pod. */
+  /** Why Kubernetes cannot create the unit's pod or claims; looked up only while there is no pod. */
   readonly creationFailure: string | undefined;
   readonly node: NodeState;
-  /** The zone of its node; looked up only if its StatefulSet has several pods. */
+  /** The zone of the pod's node; looked up only if the StatefulSet has several pods. */
   readonly zone?: string | undefined;
-  /** Present if no node can reach its volume. */
+  /** Present if no node can reach the unit's volume. */
   readonly volumeLoss?: VolumeLoss | undefined;
-  /** Whether its process answers and has the expected identity. */
+  /** Whether the unit's process answers and has the expected identity. */
   readonly answers: boolean | undefined;
-  /** The current settings of its process. */
+  /** The current settings of the unit's process. */
   readonly settings: Settings | undefined;
   readonly was: LastUnitStatus | undefined;
-  /** The unit's place among units with the same data; absent if no other unit can replace it. */
+  /** The unit's role among the units with the same data; absent if no other unit can replace it. */
   readonly membership?: Membership;
 }
 
@@ -58,7 +58,7 @@ export interface Foreign {
 /** What the last status says about a unit. */
 export interface LastUnitStatus {
   readonly phase?: Phase;
-  /** The last deletion of its pod by the operator. */
+  /** The operator's last deletion of the unit's pod. */
   readonly operation?: NonNullable<NameServerStatus['operation']>;
   /** The StatefulSet that is to be recreated without touching its pods. */
   readonly pendingRecreate?: { readonly uid: string };
@@ -80,7 +80,7 @@ export function lastStatusOf(
   };
 }
 
-/** Whether its process can be reached. */
+/** Whether the unit's process can be reached. */
 export function isRunning<Unit extends Pick<ObservedUnit, 'pod'>>(
   unit: Unit,
 ): unit is Unit & { readonly pod: PodFacts & { readonly ip: string } } {
@@ -88,7 +88,6 @@ export function isRunning<Unit extends Pick<ObservedUnit, 'pod'>>(
   return pod !== undefined && !pod.isDeleting && pod.ip !== undefined;
 }
 
-/** Whether its pod is ready and its process answers. */
 export function isServing({ pod, answers }: Pick<ObservedUnit, 'pod' | 'answers'>): boolean {
   return pod?.isReady === true && answers === true;
 }

@@ -105,7 +105,7 @@ function findDoubt(
     : undefined;
 }
 
-/** Finds consumer groups to copy to `leaving`. They are not created there, but may need to read it. */
+/** Plans to copy missing consumer groups to `leaving`, so that they can read what is left there. */
 export function findGroupsToCopy(
   leaving: ObservedGroup,
   facts: ScalingFacts,

@@ -4,7 +4,6 @@
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 
 const SAMPLE_MS = 1_000;
-/** How many measurements are kept. */
 const WINDOW_SAMPLES = 30;
 
 export class EventLoopDelay {

@@ -1,13 +1,12 @@
 /**
- * Allows changes on brokers and name servers only while this process leads, like writes to the API
- * server. The process may have been paused since its plan was made, and another operator may lead
- * by now.
+ * Allows changes on brokers and name servers only while this process is the leader. The process may
+ * have been paused since it made its plan, and another operator may have become the leader.
  */
 import { CALLS, type ClusterAccess } from '../../admin/mod.ts';
 
 type Verb = keyof typeof CALLS;
 
-/** `requireLeading` throws when nothing may be changed any more. */
+/** Wraps `access`. `requireLeading` runs before each change, and throws if leadership is lost. */
 export function fencedAccess(access: ClusterAccess, requireLeading: () => void): ClusterAccess {
   const verbs = Object.entries(CALLS).map(([verb, { isChange }]) => {
     const call = async (...asked: unknown[]): Promise<unknown> => {
@@ -25,5 +24,4 @@ export function fencedAccess(access: ClusterAccess, requireLeading: () => void):
 }
 
 type Call = (...asked: unknown[]) => Promise<unknown>;
-/** The same methods as `access`. */
 type Calls = Pick<ClusterAccess, Verb>;

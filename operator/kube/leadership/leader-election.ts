@@ -32,7 +32,7 @@ export interface LeaseOptions {
 }
 
 interface Lease extends KubeObject {
-  /** Absent in a Lease that was created by hand: nobody holds it. */
+  /** May be absent if the Lease was created by hand. Nobody holds the Lease then. */
   readonly spec?: {
     readonly holderIdentity?: string | null;
     readonly leaseDurationSeconds?: number | null;
@@ -49,7 +49,7 @@ interface Parts {
 /** Whether the process leads; checked before every write. */
 export interface Leadership {
   readonly isLeading: boolean;
-  /** Throws a `LeadershipLostError` when another process may lead by now. */
+  /** Throws a `LeadershipLostError` if another process may have become the leader. */
   require(): void;
 }
 
@@ -76,7 +76,7 @@ export class LeaderElection implements Leadership {
     return !this.#lost.signal.aborted && this.#parts.clock.monotonicMs() < this.#leadsUntilMs;
   }
 
-  /** Why this process can never lead, in the words of the API server; undefined when it can. */
+  /** The API server's message if it denies this process the Lease for good; otherwise undefined. */
   get refusal(): string | undefined {
     return this.#refusal;
   }
@@ -137,7 +137,7 @@ export class LeaderElection implements Leadership {
     }
   }
 
-  /** Renews the Lease, or takes it when it is free. Resolves with the pause that the server asks for. */
+  /** Renews the Lease, or takes it if it is free. Returns the retry delay that the server asks for. */
   async #try(): Promise<number> {
     const startMs = this.#parts.clock.monotonicMs();
     try {
@@ -145,10 +145,10 @@ export class LeaderElection implements Leadership {
       this.#refusal = undefined;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
-      // No permission, or no such namespace: report that, because otherwise this process would seem
-      // to be a normal standby.
+      // Report a missing permission or namespace. Otherwise this process would look like a normal
+      // standby.
       this.#refusal = [403, 404].includes(error.status) ? error.message : undefined;
-      // Another process was faster, or there was no answer: the Lease is read again.
+      // Another process was faster, or there was no answer. Read the Lease again.
       const hasLed = this.#leadsUntilMs > Number.NEGATIVE_INFINITY;
       const facts = { lease: keyText(this.#options), message: error.message };
       this.#parts.log.warn(
@@ -160,7 +160,7 @@ export class LeaderElection implements Leadership {
     return 0;
   }
 
-  /** Resolves with the pause that the server asks for. */
+  /** Reads the Lease again. Returns the retry delay that the server asks for. */
   async #readAgain(): Promise<number> {
     try {
       await this.#readLease();
@@ -205,7 +205,7 @@ export class LeaderElection implements Leadership {
     this.#watchEnd();
   }
 
-  /** A timer may run a moment early, and is then set again. */
+  /** Sets a timer for the end of leadership. If the timer fires too early, it is set again. */
   #watchEnd(): void {
     const { clock } = this.#parts;
     this.#watch?.cancel();
@@ -275,7 +275,7 @@ export class LeaderElection implements Leadership {
     });
   }
 
-  /** No retries: the caller repeats the call anyway, and a late success would count as a timely one. */
+  /** Does not retry: the caller does that, and a late success would be mistaken for a timely one. */
   async #call(call: Pick<Call, 'method' | 'path' | 'body' | 'contentType'>): Promise<Lease> {
     const block = await this.#server.call({
       ...call,

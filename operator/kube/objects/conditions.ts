@@ -21,8 +21,8 @@ export interface Stamp {
 const MESSAGE_CHARACTERS_MAX = 32_768;
 
 /**
- * Conditions for a status. `writeStatus` keeps the time of a condition whose `status` has not
- * changed: a new reason or message is no transition.
+ * Adds the generation and time to conditions. `writeStatus` later restores the old time if a
+ * condition's `status` is unchanged, because a new reason or message is not a transition.
  */
 export function stampConditions<Stated extends { readonly message: string }>(
   stated: readonly Stated[],
@@ -35,7 +35,7 @@ export function stampConditions<Stated extends { readonly message: string }>(
   });
 }
 
-/** A time in seconds, in the format of Kubernetes. */
+/** Formats a time as Kubernetes does, in whole seconds. */
 export function timeText(epochMs: number): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
@@ -46,7 +46,7 @@ export interface Stall {
   readonly message: string;
 }
 
-/** The conditions of a stalled object: nothing is in progress, and the other conditions stay. */
+/** Returns the conditions for a stalled object. Nothing is in progress; other conditions are kept. */
 export function stalledConditions(
   before: readonly Condition[],
   { reason, message }: Stall,

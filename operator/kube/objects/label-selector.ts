@@ -1,7 +1,7 @@
 /**
- * Label selectors in the syntax of `kubectl -l`. They choose the objects of an operator, where
- * several share a cluster. `a=b`, `a!=b`, `a in (b,c)`, `a notin (b)`, `a`, `!a`, all of them
- * separated by commas.
+ * Label selectors in the syntax of `kubectl -l`: `a=b`, `a!=b`, `a in (b,c)`, `a notin (b)`, `a` and
+ * `!a`, separated by commas. If several operators share a Kubernetes cluster, a selector chooses the
+ * objects of each operator.
  */
 
 type Labels = Readonly<Record<string, string>>;

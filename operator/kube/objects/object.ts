@@ -27,7 +27,7 @@ export interface ObjectMeta {
   readonly deletionTimestamp?: string;
 }
 
-/** Any object; a kind's own type narrows `spec`, `status` and the like. */
+/** Any Kubernetes object. The type of each kind narrows `spec`, `status` and similar fields. */
 export interface KubeObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -37,13 +37,13 @@ export interface KubeObject {
   readonly data?: unknown;
 }
 
-/** Whether `value` from outside has the fields of any Kubernetes object. */
+/** Whether the unchecked `value` has the fields that every Kubernetes object has. */
 export function isKubeObject(value: unknown): value is KubeObject {
   const { metadata } = (value ?? {}) as { readonly metadata?: Partial<ObjectMeta> | null };
   return typeof metadata?.name === 'string' && typeof metadata.resourceVersion === 'string';
 }
 
-/** An object to be written, before the API server has completed it. */
+/** An object to be written. It lacks the fields that the API server adds. */
 export interface Desired {
   readonly apiVersion: string;
   readonly kind: string;
@@ -57,7 +57,6 @@ export interface Desired {
   };
 }
 
-/** Identifies an object of a resource. */
 export interface Key {
   /** Absent for cluster-wide objects. */
   readonly namespace?: string | undefined;
@@ -73,7 +72,7 @@ export function keyText({ namespace, name }: Key): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }
 
-/** The reference that makes `owner` the controller of an object: garbage collection follows it. */
+/** The owner reference that makes `owner` an object's controller, for garbage collection. */
 export function controllerReference(owner: KubeObject): OwnerReference {
   const { apiVersion, kind, metadata } = owner;
   const { name, uid } = metadata;

@@ -1,6 +1,6 @@
 /**
- * Compares resource versions of one resource. They are growing decimal numbers, according to
- * KEP-5504 and in practice since the first etcd. Other versions have no order.
+ * Compares resource versions of one resource. Versions are increasing decimal numbers, according to
+ * KEP-5504 and in practice since the first etcd. Versions in any other format cannot be ordered.
  */
 
 const form = /^\d+$/;

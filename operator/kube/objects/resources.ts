@@ -15,10 +15,10 @@ export interface Resource {
   readonly scope: 'Namespaced' | 'Cluster';
   /** Which objects are cached: all, those with our `managed-by` label, or none. */
   readonly watched: 'all' | 'managed' | 'no';
-  /** Only closed clusters need this resource, so the operator starts without its CRD or rights. */
+  /** Only clusters with `tls` or `auth` need the resource. The operator also starts without access. */
   readonly isOptional?: true;
   readonly verbs: readonly Verb[];
-  /** Subresources that are written: each needs its own rule in a Role. */
+  /** The subresources that the operator writes. Each needs its own rule in a Role. */
   readonly subresources: readonly ('status' | 'finalizers')[];
 }
 
@@ -26,9 +26,9 @@ export interface Resource {
 export const MANAGED_BY_LABEL = labels.managedBy.name;
 
 const watching: readonly Verb[] = ['get', 'list', 'watch'];
-/** Server-side apply creates with `create` and changes with `patch`. */
+/** Server-side apply needs the verb `create` for new objects, and `patch` for existing objects. */
 const applying: readonly Verb[] = [...watching, 'create', 'patch'];
-/** Children that may be deleted before their owner. */
+/** The verbs for child objects that may be deleted before their owner. */
 const owning: readonly Verb[] = [...applying, 'delete'];
 
 const MANAGED = { scope: 'Namespaced', watched: 'managed', subresources: [] } as const;
@@ -47,8 +47,8 @@ function ours(kind: string, plural: string, verbs: readonly Verb[]): Resource {
 }
 
 /**
- * A kind with children. An owner reference that blocks its deletion needs permission to update its
- * finalizers.
+ * A kind that owns child objects. To set an owner reference that blocks the owner's deletion, the
+ * operator needs permission to update the owner's finalizers.
  */
 function owner(kind: string, plural: string, verbs: readonly Verb[]): Resource {
   return { ...ours(kind, plural, verbs), subresources: ['status', 'finalizers'] };
@@ -170,7 +170,7 @@ export const resources = {
   ),
   leases: unwatched('coordination.k8s.io/v1', 'Lease', 'leases', ['get', 'create', 'patch']),
   events: unwatched('events.k8s.io/v1', 'Event', 'events', ['list']),
-  // Only events of this version may have `lastTimestamp`, by which people sort them.
+  // Uses `v1` events, because only they may have `lastTimestamp`, by which people sort events.
   writtenEvents: unwatched('v1', 'Event', 'events', ['create', 'patch']),
   namespaces: ofTheCluster('v1', 'Namespace', 'namespaces'),
   nodes: { ...ofTheCluster('v1', 'Node', 'nodes'), verbs: ['get', 'list'] },
@@ -215,7 +215,7 @@ const byKind = new Map<string, Resource>(
   ]),
 );
 
-/** The row of `object`; an unknown kind is a bug. */
+/** Finds the resource of an object in the table. An unknown kind is a bug. */
 export function resourceOf({
   apiVersion,
   kind,

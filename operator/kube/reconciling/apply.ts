@@ -21,12 +21,11 @@ import { MANAGED_BY_LABEL, type Resource, resourceOf } from '../objects/resource
 import { findDrift } from './drift.ts';
 import type { Context } from './reconciler.ts';
 
-/** The annotation with the hash of what was last applied. */
 const APPLIED_ANNOTATION = annotations.applied.name;
 
 type Part = Pick<Context, 'client' | 'caches' | 'expectations' | 'log'>;
 
-/** Applies `desired` as a child of `owner`; false when nothing had to be changed. */
+/** Applies `desired` as a child of `owner`. Returns false if nothing had to be changed. */
 export async function applyChild(
   context: Part,
   owner: KubeObject,
@@ -40,7 +39,7 @@ export async function applyChild(
   if (made !== undefined) return noted(context, child, made);
   if (live !== undefined) {
     refuseForeign(owner, live, resource);
-    // A child that is being deleted cannot be changed; its deletion reconciles the owner again.
+    // Skip a child that is being deleted. The owner is reconciled again when the child is gone.
     if (live.metadata.deletionTimestamp !== undefined) return false;
     if (isAsDesired(live, child)) return false;
   }
@@ -48,9 +47,9 @@ export async function applyChild(
 }
 
 /**
- * Creates a child that is not in the cache. A foreign object of the same name is not cached either,
- * and an apply would be merged into it. So the creation fails if the name is taken. Returns
- * undefined if the existing object is ours.
+ * Creates a child that is not in the cache. Fails if the name is taken, because somebody else's object
+ * is not cached either, and an apply would merge into it. Returns undefined if an object of that name
+ * exists and is ours.
  */
 async function createChild(
   { client }: Part,
@@ -73,7 +72,7 @@ async function createChild(
 function noted({ log }: Part, child: Desired, applied: KubeObject): true {
   const drift = findDrift(child, applied);
   if (drift !== undefined) {
-    // Every reconcile would apply the child again: the comparison or the rendered object is wrong.
+    // Warn, because every reconcile would apply the child again. The comparison or rendering is wrong.
     log.warn('The API server stores something else than was applied', {
       child: `${child.kind} ${child.metadata.name}`,
       path: drift,
@@ -108,7 +107,7 @@ export async function sweep(
   return superfluous.length;
 }
 
-/** `desired` as it is sent: in the namespace of its owner, with an owner reference and its hash. */
+/** Completes `desired` with the owner's namespace, an owner reference and the hash annotation. */
 function childOf(owner: KubeObject, desired: Desired): Desired {
   const { namespace = owner.metadata.namespace, ...rest } = desired.metadata;
   const metadata = {
@@ -139,7 +138,7 @@ async function findLive(
   return caches.of(resource).find(key);
 }
 
-/** Throws when the object of that name belongs to somebody else, or to a deleted owner. */
+/** Throws if `live` belongs to somebody else, or to a deleted owner. */
 function refuseForeign(owner: KubeObject, live: KubeObject, { watched }: Resource): void {
   // Cached objects have our label. A cached object without an owner is an orphan, and is adopted.
   if (watched === 'no') return refuseUnseen(owner, live);
@@ -166,7 +165,7 @@ function refuseUnseen(owner: KubeObject, live: KubeObject): void {
   );
 }
 
-/** A child without the label would never be in the caches, and would be applied again and again. */
+/** Asserts our label. An unlabelled child would never be cached, and would be applied endlessly. */
 function requireLabel(resource: Resource, { kind, metadata }: Desired): void {
   const isLabelled = metadata.labels?.[MANAGED_BY_LABEL] === MANAGED_BY;
   assert(

@@ -8,14 +8,14 @@
  */
 import { isSameAmount } from '../../../manifest/mod.ts';
 
-/** The path of the first member that differs, `spec.template.spec.containers[broker].image`. */
+/** The path of the first differing field, such as `spec.template.spec.containers[broker].image`. */
 export function findDrift(desired: unknown, live: unknown, path = ''): string | undefined {
   if (isEmpty(desired) && isEmpty(live)) return undefined;
   if (Array.isArray(desired)) {
     return Array.isArray(live) ? findDriftOfList(desired, live, path) : path;
   }
   if (isBlock(desired)) {
-    // An object with only empty fields may be left out too.
+    // The API server may also omit an object that has only empty fields.
     return isBlock(live) || live === undefined ? findDriftOfBlock(desired, live ?? {}, path) : path;
   }
   return isSameValue(desired, live, path) ? undefined : path;
@@ -65,10 +65,7 @@ function firstOf<T>(
   return undefined;
 }
 
-/**
- * Keys that identify list items. `name` comes last, because a volume mount has a name that is no
- * key.
- */
+/** Fields that identify list items. `name` comes last, because it does not identify a volume mount. */
 const listKeys = ['mountPath', 'uid', 'name'];
 
 function findListKey(items: readonly unknown[]): string | undefined {

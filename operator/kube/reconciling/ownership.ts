@@ -21,7 +21,6 @@ export interface Scope {
   readonly selector: string;
 }
 
-/** The annotations with which an operator publishes its scope on its lease. */
 export function scopeMark(scope: Scope): Readonly<Record<string, string>> {
   return { [annotations.scope.name]: JSON.stringify(scope) };
 }
@@ -47,7 +46,7 @@ export class Ownership {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #self: string;
   readonly #leases = new Map<string, Seen>();
-  /** The owner of each object at the last check. */
+  /** The operator that owned each object at the last check. */
   readonly #owners = new Map<string, string>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, lease: Key) {
@@ -55,7 +54,7 @@ export class Ownership {
     this.#self = keyText(lease);
   }
 
-  /** Returns the object, now claimed by this operator; undefined if another operator has it. */
+  /** Claims the object for this operator and returns it; undefined if another operator owns it. */
   async claim(
     resource: Resource,
     object: KubeObject,
@@ -102,7 +101,7 @@ export class Ownership {
     const lease = await findLease(owner, client);
     const isSame = known !== undefined && versionOf(known.lease) === versionOf(lease);
     const seen = { lease, sinceMs: isSame ? known.sinceMs : nowMs, readMs: nowMs };
-    // Anybody may write any name into the annotation.
+    // Bound the map, because anybody may write any name into the annotation.
     if (this.#leases.size >= LEASES_MAX) this.#leases.clear();
     this.#leases.set(owner, seen);
     return seen;
@@ -141,7 +140,7 @@ function chooses({ namespaces, selector }: Scope, metadata: KubeObject['metadata
   return isSeen && (findLabelSelector(selector)?.(metadata.labels ?? {}) ?? true);
 }
 
-/** The scope on the lease; all objects if it has none. */
+/** Reads an operator's scope from its lease. If the lease has no scope, all objects are in scope. */
 function scopeOf({ metadata }: KubeObject): Scope {
   const everything = { namespaces: [], selector: '' };
   try {

@@ -21,29 +21,27 @@ export interface Outcome {
 export interface Context {
   /** Aborted when the reconcile has taken too long, leadership is lost, or the operator stops. */
   readonly signal: AbortSignal;
-  /** Every line has the kind, the object and an id of this reconcile. */
+  /** Adds the kind, the object and an id of this reconcile to every log line. */
   readonly log: Log;
-  /** Client of this reconcile: obeys `signal`, and writes only while this process leads. */
+  /** The API client for this reconcile. It obeys `signal`, and writes only while this process leads. */
   readonly client: KubeClient;
   readonly caches: Caches;
   readonly events: Events;
   readonly platform: Platform;
   readonly clock: Clock;
   readonly expectations: Expectations;
-  /** Makes changes only while this process leads. */
+  /** Access to the cluster's servers. It makes changes only while this process leads. */
   readonly access: ClusterAccess;
-  /** Version of the operator, which components run unless they name another one. */
+  /** The operator's version. Components run this version unless their spec names another. */
   readonly version: string;
 }
 
-/** A resource whose changes matter to a kind, although the kind does not own its objects. */
+/** A resource whose changes trigger reconciles of a kind that does not own the resource's objects. */
 export interface Follow {
   readonly resource: Resource;
-  /** The objects of the kind to reconcile when `changed` changes or is deleted. */
+  /** Returns the objects to reconcile when `changed` is changed or deleted. */
   readonly keysOf: (changed: KubeObject, caches: Caches) => readonly Key[];
-  /**
-   * The part of an object that matters: other changes are ignored. By default, everything matters.
-   */
+  /** Selects the part of an object whose changes trigger a reconcile; by default the whole object. */
   readonly matter?: (object: KubeObject) => unknown;
 }
 
@@ -56,9 +54,11 @@ export interface Reconciler<T extends KubeObject = KubeObject> {
   /** Used in log lines, metrics and the name of the field manager. */
   readonly name: string;
   readonly resource: Resource;
-  /** Resources of its children: a change of a child reconciles its owner. */
+  /**
+   * The resources of the kind's child objects. A change of a child triggers a reconcile of its owner.
+   */
   readonly owns: readonly Resource[];
   readonly follows?: readonly Follow[];
-  /** Called only after the caches have all writes of the last call for this object. */
+  /** Called only after the caches contain all writes of the previous call for this object. */
   reconcile(object: Readonly<T>, context: Context): Promise<Outcome>;
 }

@@ -29,7 +29,7 @@ export interface ReconcilersOptions extends WatchOptions {
   readonly selector: LabelSelector;
   /** How many objects of one kind are reconciled at once. */
   readonly concurrency: number;
-  /** Without a lease the process leads at once. Omit it only if no other operator can exist. */
+  /** Without a lease, the process leads at once. Omit the lease only if no other operator can exist. */
   readonly lease?: LeaseOptions | undefined;
   /** Name of this process in events. */
   readonly identity: string;
@@ -42,11 +42,9 @@ type Parts = Pick<Runtime, 'clock' | 'random' | 'log'>;
 const EVENT_LOOP_DELAY_MS_MAX = 5_000;
 const WORK_MS_MAX = 300_000;
 const SYNC_CHECK_MS = 50;
-/**
- * At most this many objects of a kind get an event about an old CRD; the log names it in any case.
- */
+/** Maximum number of objects per kind that get an event about an outdated CRD. It is always logged. */
 const OBJECTS_REPORTED_MAX = 100;
-/** At a stop, reconciles under way may finish within this time; then they are aborted. */
+/** Time that running reconciles get to finish when the operator stops, before they are aborted. */
 const DRAIN_MS = 20_000;
 
 export class Reconcilers {
@@ -60,7 +58,7 @@ export class Reconcilers {
   readonly #election: LeaderElection | undefined;
   readonly #crds: InstalledCrds;
   readonly #eventLoop: EventLoopDelay;
-  /** Stops the caches, after the reconciles. */
+  /** Stops the caches. It is aborted only after the reconciles have ended. */
   readonly #stopWatching = new AbortController();
   readonly #stopWorking = new AbortController();
   #closing: Promise<void> | undefined;
@@ -87,7 +85,6 @@ export class Reconcilers {
     this.#observe(meter);
   }
 
-  /** Starts everything in the background. */
   start(): void {
     for (const { reconciler, queue } of this.#kinds) {
       const triggers = triggersOf(reconciler, this.#watching, (key, priority) => {
@@ -115,10 +112,7 @@ export class Reconcilers {
     ];
   }
 
-  /**
-   * What this process lacks to be ready. Not being the leader does not count, because another
-   * process may lead.
-   */
+  /** The reasons why this process is not ready. A process can be ready without being the leader. */
   ready(): readonly string[] {
     if (this.#closing !== undefined) return ['it is stopping'];
     return [
@@ -128,7 +122,7 @@ export class Reconcilers {
     ];
   }
 
-  /** Reports that this process can never get the lease; otherwise it would wait for ever. */
+  /** Reports if this process can never get the lease. Otherwise it would wait forever, unnoticed. */
   #leaseProblem(): readonly string[] {
     const refusal = this.#election?.refusal;
     return refusal === undefined ? [] : [`it cannot take its lease: ${refusal}`];
@@ -168,13 +162,13 @@ export class Reconcilers {
     this.#stopWatching.abort(new Error('The operator stops'));
     this.#eventLoop.stop();
     await this.#events.close();
-    // Only at this point is it certain that this process has stopped writing.
+    // Release the lease only here, where this process has certainly stopped writing.
     await this.#election?.release();
     await this.#working;
     this.#end();
   }
 
-  /** Records an event on objects of a kind whose CRD is too old; only the leader does. */
+  /** Records an event on each object of a kind whose CRD is too old. Only the leader does this. */
   #reportOldCrd(kind: KindName, message: string): boolean {
     const resource = resourceOf({ apiVersion: OLDEST_API_VERSION, kind });
     const store = this.#watching.findStore(resource);

@@ -8,12 +8,12 @@ import { type KubeObject, keyOf, keyText } from '../objects/object.ts';
 import type { Resource } from '../objects/resources.ts';
 import type { Context } from './reconciler.ts';
 
-/** Tries for one status, each with the newest resource version. */
+/** Maximum number of attempts to write a status. Each attempt uses the newest resource version. */
 const TRIES_MAX = 4;
 
 /**
- * False when the object already has this status. Unchanged conditions keep their times. An empty
- * list equals a missing one, because the API server drops or adds empty lists.
+ * Returns false if the object already has this status. Unchanged conditions keep their times. An empty
+ * list counts as equal to a missing list, because the API server drops or adds empty lists.
  */
 export async function writeStatus(
   { client }: Pick<Context, 'client'>,
@@ -28,9 +28,8 @@ export async function writeStatus(
 }
 
 /**
- * Writes only to the object that was read, not to a new one of the same name, which the resource
- * version ensures. A conflict with a newer version of the same object is retried, because nobody
- * else writes its status.
+ * Sends the resource version, so that the status never lands on a new object of the same name. A
+ * conflict with a newer version of the same object is retried, because nobody else writes the status.
  */
 async function writeTo(
   client: KubeClient,

@@ -9,7 +9,7 @@ import type { Reconciler } from './reconciler.ts';
 
 export type Enqueue = (key: Key, priority: Priority) => void;
 
-/** The resources to observe for a kind, each with the objects that a change affects. */
+/** The resources to watch for a kind, each with a handler that queues the affected objects. */
 export function triggersOf(
   { resource, owns, follows = [] }: Reconciler,
   caches: Caches,
@@ -31,14 +31,16 @@ export function triggersOf(
           if (canonicalJson(matter(object)) === canonicalJson(matter(before))) return;
         }
         for (const key of keysOf(object, caches)) enqueue(key, priorities.child);
-        // The objects that the previous version affected must be reconciled too.
+        // Also reconcile the objects that were related to the previous version of the changed object.
         for (const key of before ? keysOf(before, caches) : []) enqueue(key, priorities.child);
       },
     })),
   ];
 }
 
-/** A change of the status alone is our own write, and no reason to reconcile again. */
+/**
+ * Whether the change needs a reconcile. A change of only the status is our own write, and needs none.
+ */
 function isForUs({ kind, object, before }: Change): boolean {
   if (kind !== 'Modified' || before === undefined) return true;
   return canonicalJson(withoutStatus(object)) !== canonicalJson(withoutStatus(before));
@@ -50,7 +52,7 @@ function withoutStatus({ metadata }: KubeObject): object {
   return { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp };
 }
 
-/** All owner references count: a pod may belong to a StatefulSet and also to one of our kinds. */
+/** Checks all owner references, because a pod may belong to both a StatefulSet and one of our kinds. */
 function ownersOf({ metadata }: KubeObject, owner: Resource): Key[] {
   const { namespace, ownerReferences = [] } = metadata;
   return ownerReferences

@@ -1,6 +1,6 @@
 /**
- * The queue of one kind, and the workers that reconcile its objects and decide when each is next. A
- * failed reconcile is repeated later; only a bug is thrown further and ends the process.
+ * The queue of one kind, and the workers that reconcile its objects and schedule the next reconcile. A
+ * failed reconcile is repeated later. Only a bug is rethrown, and ends the process.
  */
 import { fieldManagers, labels } from '../../../manifest/mod.ts';
 import {
@@ -45,11 +45,11 @@ export interface Shared {
   readonly version: string;
   /** Objects that do not match belong to another operator. */
   readonly selector: LabelSelector;
-  /** Undefined where there is certainly no other operator. */
+  /** Undefined if there is certainly no other operator. */
   readonly ownership: Ownership | undefined;
-  /** Throws when nothing may be written any more. */
+  /** Throws if this process is not the leader and so must not write. */
   readonly requireLeading: () => void;
-  /** Aborted when this process stops leading, or when a stop takes too long. */
+  /** Aborted when this process stops leading, or when the shutdown takes too long. */
   readonly signal: AbortSignal;
 }
 
@@ -57,7 +57,7 @@ const DEADLINE_MS = 120_000;
 const PERIOD_MS = 60_000;
 const PERIOD_JITTER = 0.2;
 const BEHIND_MS = 100;
-/** The delay until an object of another operator is checked again; that operator may be gone by then. */
+/** Delay before another operator's object is checked again, in case that operator has gone. */
 const OTHER_OPERATOR_MS = 10_000;
 /** After this many failures in a row, the object gets an event. */
 const FAILURES_BEFORE_EVENT = 5;
@@ -94,7 +94,7 @@ export class KindWorkers {
     }
   }
 
-  /** Undefined when there was nothing to reconcile. */
+  /** Returns undefined if there was nothing to reconcile. */
   async #reconcile(item: string): Promise<Result | undefined> {
     const { expectations, clock, selector } = this.#shared;
     const writer = `${this.reconciler.name}/${item}`;
@@ -119,7 +119,7 @@ export class KindWorkers {
       return await this.#attempt(item, object, context);
     } finally {
       deadline.cancel();
-      // Calls that are still running may not write any more.
+      // Abort the calls that are still running, so that they cannot write after the reconcile.
       end.abort(new Error('The reconcile is over'));
     }
   }
@@ -148,8 +148,8 @@ export class KindWorkers {
   }
 
   /**
-   * Undefined when another operator acts on the object. Kinds that the operator may not change have
-   * no owner.
+   * Returns undefined if another operator owns the object. Objects of a kind that the operator may not
+   * change are never claimed.
    */
   async #claim(object: KubeObject, context: Context): Promise<KubeObject | undefined> {
     const { ownership } = this.#shared;
@@ -170,7 +170,7 @@ export class KindWorkers {
     return 'error';
   }
 
-  /** Names the object, since a bug may occur with only one of many. */
+  /** Adds the object's name to the error, because a bug may occur with only one of many objects. */
   #bug(item: string, cause: unknown): AssertionError {
     const { kind } = this.reconciler.resource;
     const message = cause instanceof Error ? cause.message : String(cause);
@@ -236,7 +236,7 @@ export class KindWorkers {
     return queue;
   }
 
-  /** The cluster of an object: clusters take turns in the queue. */
+  /** The cluster that an object belongs to. The queue serves the clusters in turn. */
   #clusterOf(item: string): string {
     const object = this.#find(item);
     if (object === undefined) return item;

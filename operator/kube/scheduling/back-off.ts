@@ -7,7 +7,7 @@ import type { Random } from '../../../runtime/mod.ts';
 export interface BackOff {
   readonly baseMs: number;
   readonly maxMs: number;
-  /** 0.2: up to a fifth less or more. */
+  /** Random variation of the delay. For example, 0.2 means up to 20 % less or more. */
   readonly jitter: number;
 }
 
@@ -17,7 +17,7 @@ export function backOffMs(
   { baseMs, maxMs, jitter }: BackOff,
   failures: number,
 ): number {
-  // Beyond 2^30 the limit is reached in any case.
+  // Cap the exponent at 30, where the delay has reached `maxMs` in any case.
   const delayMs = Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 30));
   return jittered(random, delayMs, jitter);
 }

@@ -8,13 +8,12 @@
  */
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 
-/** With this many calls under way, no further work begins. */
+/** No new work starts while this many calls are in flight. */
 const IN_FLIGHT_MAX = 8;
 const HANGS_MS = 2_000;
-/** Work that just began counts as a call for this long, because it is about to make one. */
+/** Newly started work counts as a call in flight for this long, because it is about to make a call. */
 const BEGINNING_MS = 20;
 
-/** A call under way. */
 export interface CallInFlight {
   readonly sinceMs: number;
 }
@@ -42,9 +41,7 @@ export class BackPressure {
     this.#admit();
   }
 
-  /**
-   * Resolves when a piece of work may begin, which then counts as begun. First come, first served.
-   */
+  /** Resolves when the caller may start its work, and counts that work. First come, first served. */
   waitForCapacity(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#waiting.push(resolve);

@@ -28,8 +28,8 @@ export class FairQueue {
   }
 
   /**
-   * Adds an item, or moves a queued one up if it has become more urgent. False when it was queued
-   * already.
+   * Adds an item, or raises the priority of a queued item. Returns false if the item was already
+   * queued.
    */
   add(item: string, group: string, priority: Priority): boolean {
     const place = this.#places.get(item);
@@ -75,7 +75,7 @@ class GroupQueue {
 
   take(): string | undefined {
     for (const [group, items] of this.#groups) {
-      // The group's next turn comes after the turns of all other groups.
+      // Move the group to the end, so that all other groups get their turn first.
       this.#groups.delete(group);
       for (const item of items) {
         items.delete(item);

@@ -1,8 +1,7 @@
 /** Runs a function for each item of a list, a limited number at once. */
 
 /**
- * The results in the order of `all`. Rejects with the first failure, and then starts no further
- * call.
+ * Returns the results in the order of `all`. After the first failure, rejects and starts no more calls.
  */
 export async function inParallel<T, R>(
   atOnce: number,

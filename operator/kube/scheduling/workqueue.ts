@@ -35,12 +35,11 @@ export class Workqueue {
   /** Items that were added again while in progress. */
   readonly #again = new Map<string, Priority>();
   readonly #failures = new Map<string, number>();
-  /** Workers that wait for an item. */
   readonly #takers: (() => void)[] = [];
   #onIdle: (() => void)[] = [];
   #isShut = false;
 
-  /** `groupOf` returns the group of an item for fair turns, which is the item's cluster. */
+  /** `groupOf` returns the cluster of an item. The queue serves the clusters in turn. */
   constructor(
     { clock, random }: { readonly clock: Clock; readonly random: Random },
     groupOf: (item: string) => string = () => '',
@@ -85,7 +84,9 @@ export class Workqueue {
     else this.#delayed.add(item, delayMs);
   }
 
-  /** Adds an item after a failure. The delay grows with each call, until `forget`. */
+  /**
+   * Adds an item with a delay after a failure. The delay grows with each call until `forget` is called.
+   */
   addRateLimited(item: string): void {
     if (this.#isShut) return;
     const failures = this.failuresOf(item) + 1;
@@ -103,7 +104,7 @@ export class Workqueue {
   }
 
   /**
-   * The next item, as soon as there is one; the caller owns it until `done`. Undefined after a
+   * Waits for the next item. The caller owns the item until it calls `done`. Returns undefined after a
    * shutdown.
    */
   async take(): Promise<string | undefined> {
@@ -115,7 +116,7 @@ export class Workqueue {
         continue;
       }
       await this.#hooks.waitForCapacity?.();
-      // Choose after the wait: another worker may have taken the item meanwhile.
+      // Choose the item after the wait, because another worker may have taken items meanwhile.
       const item = this.#takeNow();
       if (item !== undefined) return item;
     }
@@ -154,7 +155,7 @@ export class Workqueue {
     this.#hooks.onTaken?.(nowMs - (this.#addedMs.get(item) ?? nowMs));
     this.#addedMs.delete(item);
     this.#working.set(item, nowMs);
-    // This reconcile replaces any delayed one, and decides itself when the next is due.
+    // Cancel any delayed reconcile of the item. This reconcile schedules the next one itself.
     this.#delayed.remove(item);
     return item;
   }

@@ -13,7 +13,7 @@ export interface Deletion {
   readonly attempt?: number;
 }
 
-/** Undefined when the pod was not replaced, or has not been deleted yet. */
+/** Returns undefined if the pod was never replaced, or if its deletion is still pending. */
 export function replacedBefore(
   pod: PodFacts | undefined,
   was: Deletion | undefined,
@@ -22,7 +22,7 @@ export function replacedBefore(
   return { attempts: was.attempt ?? 1, lastMs: Date.parse(was.startedAt) };
 }
 
-/** The number of the deletion that is noted now; retrying to delete the same pod does not count. */
+/** The attempt number to record for this deletion. Deleting the same pod again does not count. */
 export function attemptOf(was: Deletion | undefined, { pod, uid }: DeletePod): number {
   if (was?.pod !== pod) return 1;
   const attempt = was.attempt ?? 1;

@@ -7,7 +7,7 @@ import {
 } from '../../../manifest/mod.ts';
 import type { RollPlan } from './plan.ts';
 
-/** Written before the first pod is deleted: the plan checks for it in the last status. */
+/** Announces an interruption. The plan deletes no serving pod until the status has this condition. */
 export function riskCondition({ outdated }: Pick<RollPlan, 'outdated'>): StatedCondition {
   const type = 'AvailabilityRisk';
   if (outdated.length === 0) {
@@ -41,7 +41,7 @@ export function pausedCondition(
   return { type, status: 'False', reason: 'NotPaused', message: 'changes are made' };
 }
 
-/** The names of the held gates, for programs; the conditions explain them to people. */
+/** The names of the blocking gates, for programs. The conditions explain the gates to people. */
 export function gateNames({ gates }: Pick<RollPlan, 'gates'>): { readonly gates?: Gate[] } {
   const names = [...new Set(gates.map(({ gate }) => gate))];
   return names.length > 0 ? { gates: names } : {};

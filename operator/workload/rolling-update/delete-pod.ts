@@ -33,11 +33,11 @@ export async function forceDeletePod(
 export interface PodToDelete {
   readonly key: Key;
   readonly uid: string;
-  /**
-   * The readiness that the plan observed: a pod that has become ready since is no longer broken.
-   */
+  /** Whether the pod was ready in the plan. A pod that has become ready since then is not deleted. */
   readonly isReady: boolean;
-  /** Deleted before the pod. Kubernetes keeps the claim until the pod is gone, then makes a new one. */
+  /**
+   * A claim to delete first. Kubernetes keeps it until the pod is gone, and then creates a new claim.
+   */
   readonly claim?: DeletePod['claim'] | undefined;
 }
 

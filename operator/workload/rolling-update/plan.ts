@@ -29,23 +29,23 @@ export interface Replaced {
 export interface RollUnit {
   readonly name: string;
   readonly pod: PodFacts | undefined;
-  /** The revision that its pod should have; undefined while that is unknown. */
+  /** The revision that the unit's pod should have; undefined while that is unknown. */
   readonly updateRevision: string | undefined;
   /** Why a pod must restart although its revision is current. */
   readonly restart?: string | undefined;
-  /** The claim that is deleted with its pod. */
+  /** A claim to delete together with the pod. */
   readonly claim?: { readonly name: string; readonly uid: string } | undefined;
-  /** Whether its pod cannot start because its volume is lost, which is reported elsewhere. */
+  /** Whether the pod cannot start because its volume is lost. The loss is reported elsewhere. */
   readonly isVolumeLost?: boolean;
-  /** Gates that hold only for this unit, while it serves. */
+  /** Gates that block only this unit, and only while it serves. */
   readonly held?: readonly HeldGate[] | undefined;
-  /** How often its pod was replaced without success, and when last. */
+  /** How often the unit's pod was replaced without success, and when that last happened. */
   readonly replaced?: Replaced | undefined;
-  /** Whether its process answers; undefined: no answer. */
+  /** Whether the unit's process answers; undefined if there was no answer. */
   readonly answers: boolean | undefined;
   readonly node: NodeState;
   readonly membership?: Membership | undefined;
-  /** Why its pod must not stop; undefined: it may. */
+  /** Why the unit's pod must not stop; undefined if it may stop. */
   readonly lastCopy?: string | undefined;
 }
 
@@ -55,13 +55,11 @@ export interface RollOptions {
   readonly settleMs: number;
   readonly progressDeadlineMs: number;
   readonly skip: ReadonlySet<Gate>;
-  /** The gate of this kind for "the other units are healthy". */
+  /** The gate that this kind of workload uses to wait until the other units are healthy. */
   readonly othersGate: Gate;
-  /** Gates held for other reasons: a pause, another operation on the same object. */
+  /** Gates that block for other reasons, such as a pause or another operation on the object. */
   readonly held: readonly HeldGate[];
-  /**
-   * Which processes must answer before a pod is deleted: its own and all others, or any other one.
-   */
+  /** Who must answer before a pod is deleted. `Itself`: all processes. `Another`: any other process. */
   readonly mustAnswer: 'Itself' | 'Another';
   /** Whether the status has already announced the interruption. */
   readonly isAnnounced: boolean;
@@ -123,7 +121,7 @@ export function planRoll(units: readonly RollUnit[], options: RollOptions): Roll
   };
 }
 
-/** Ignores a stuck pod while a change was just made, which may repair it. */
+/** Ignores a stuck pod right after a change, because the change may repair the pod. */
 export function ignoreStuckAfterChange<Plan extends { readonly roll: RollPlan }>(
   plan: Plan,
   unsettled: readonly string[],
@@ -146,7 +144,7 @@ function findNext(outdated: readonly PresentUnit[], nowMs: number): PresentUnit 
   return free ?? broken[0] ?? nextServing(outdated);
 }
 
-/** The members of one group follow each other, the leader last. */
+/** Chooses the next serving pod. A group's members are replaced in a row, and its leader last. */
 function nextServing(outdated: readonly PresentUnit[]): PresentUnit | undefined {
   const [first] = outdated;
   if (first === undefined) return undefined;
@@ -161,7 +159,7 @@ function groupOf({ membership, name }: RollUnit): string {
 const BACK_OFF_MS = 10_000;
 const BACK_OFF_MS_MAX = 300_000;
 
-/** Only repeated replacements wait. Changing a spec and then reverting it never does. */
+/** Delays only repeated replacements. Changing a spec and then reverting it causes no delay. */
 function backOffGates({ name, replaced }: RollUnit, nowMs: number): HeldGate[] {
   if (replaced === undefined || replaced.attempts < 2) return [];
   const { attempts, lastMs } = replaced;
@@ -177,7 +175,7 @@ function nodeGates({ pod, node }: PresentUnit): HeldGate[] {
   return [{ gate: 'NodeReachable', message }];
 }
 
-/** Gates that hold even for a pod that does not serve. */
+/** The gates that block the replacement even if the pod does not serve. */
 function heldByItself(unit: PresentUnit, nowMs: number): HeldGate[] {
   const { lastCopy } = unit;
   const kept: HeldGate[] =
@@ -185,9 +183,7 @@ function heldByItself(unit: PresentUnit, nowMs: number): HeldGate[] {
   return [...kept, ...backOffGates(unit, nowMs), ...nodeGates(unit)];
 }
 
-/**
- * Replacing a serving pod must be announced first. Replacing any other pod interrupts no client.
- */
+/** A serving pod may be replaced only after the status has announced the interruption. */
 function mayInterrupt({ pod }: PresentUnit, { isAnnounced }: RollOptions): boolean {
   return !pod.isReady || isAnnounced;
 }
@@ -204,7 +200,7 @@ interface GateInputs extends RollOptions {
   readonly stuck: Stuck | undefined;
 }
 
-/** Every gate that holds for replacing the pod of `next` now. */
+/** All gates that currently block the replacement of the pod of `next`. */
 function heldFor(
   next: PresentUnit,
   units: readonly RollUnit[],
@@ -229,7 +225,7 @@ function heldFor(
   ];
 }
 
-/** The other members of the unit's group must be able to take over the unit's work. */
+/** The gates that block until the group's other members can take over the work of `next`. */
 function heldByMembers(
   next: RollUnit,
   units: readonly RollUnit[],

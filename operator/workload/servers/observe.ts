@@ -22,7 +22,7 @@ import { type LivePod, type PodFacts, podFacts } from '../pod-facts.ts';
 import { type LiveStatefulSet, type SetFacts, setFacts } from '../stateful-set-facts.ts';
 import { isRunning, lastStatusOf, type ObservedUnit } from '../unit.ts';
 
-/** The status fields that are read again with the next reconcile. */
+/** The status fields that the next reconcile reads. */
 export type ServersStatus = Pick<
   NameServerStatus,
   'conditions' | 'operation' | 'pendingRecreate' | 'phase'
@@ -45,7 +45,7 @@ export interface ObservedServers<Manifest, Unit extends ObservedUnit = ObservedU
   readonly keepsPods?: boolean | undefined;
   readonly set: SetFacts | undefined;
   readonly file: Properties | undefined;
-  /** Wanted servers, and others whose pods still exist; named as their pods. */
+  /** The wanted servers, and unwanted servers whose pods still exist. Each is named after its pod. */
   readonly servers: readonly Unit[];
   /** The evictions of pods that have not settled; read from events, since the status lacks them. */
   readonly evictions: readonly Evictions[];
@@ -61,7 +61,7 @@ export interface ServerRules<Answer> {
   readonly file: string;
   /** Asks the process in a running pod. */
   readonly ask: (pod: PodFacts & { readonly ip: string }) => Promise<Answer>;
-  /** What is known of a server without a running pod. */
+  /** The answer to assume for a server that has no running pod. */
   readonly silent: Answer;
 }
 
@@ -125,7 +125,7 @@ function serverNames(
   return [...new Set([...wanted, ...present])];
 }
 
-/** Within this time, the other processes have found a new server and sent it all their state. */
+/** Time that the other processes need to find a new server and to send it all their state. */
 export const SETTLE_MS = 10_000;
 /** While a StatefulSet is younger than this, its pods are starting for the first time. */
 const FIRST_START_MS = 60_000;

@@ -24,7 +24,7 @@ import { plainTemplates } from '../stateful-set-facts.ts';
 import type { UnitAction } from '../unit-actions.ts';
 import { type ObservedServers, SETTLE_MS } from './observe.ts';
 
-/** The inputs of the workload's objects besides its spec. */
+/** The inputs, besides the spec, from which the workload's objects are rendered. */
 export interface ServersShape {
   readonly properties: Properties;
   readonly keys: KeyTable;

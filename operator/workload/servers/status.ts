@@ -36,18 +36,18 @@ export interface ServersFacts<Observed extends ObservedServers<Manifest>> extend
 
 interface StatusRules {
   readonly component: Component;
-  /** What the servers are, for people: `name servers`. */
+  /** The servers' name in messages, such as `name servers`. */
   readonly noun: string;
   readonly isRisky: boolean;
   /** How many servers must work; one by default. */
   readonly needed?: number;
   /** The reason why the servers do not serve although each of them answers. */
   readonly lacks?: string | undefined;
-  /** Which servers run and are not full members of the group yet. */
+  /** Names the servers that run but are not full members of the group yet. */
   readonly joining?: string | undefined;
 }
 
-/** All status fields except the ones that only one kind has. */
+/** Computes the status fields that all kinds of servers share. */
 export function serversStatus(
   { observed, ...findings }: ServersFacts<ObservedServers<Manifest>>,
   rules: StatusRules,
@@ -138,7 +138,7 @@ function phaseOf(
   return isReady ? 'Ready' : 'Degraded';
 }
 
-/** A server that has run before has a volume, unless its data is ephemeral. */
+/** Whether a server is being added. A server that ran before has an old volume, unless ephemeral. */
 function isGrowing(observed: ObservedServers<Manifest>): boolean {
   const isAdded = ({ claims: [claim] }: ObservedUnit): boolean =>
     claim === undefined || observed.nowMs - claim.createdAtMs < NEW_CLAIM_MS;

@@ -17,7 +17,7 @@ export interface ConfigurableProcess {
   readonly show: () => Promise<Settings | undefined>;
 }
 
-/** The refused keys, each with the reason. */
+/** Sends the settings. Returns the refused keys, each with the reason. */
 export async function sendSettings(
   context: Pick<Context, 'events'>,
   owner: KubeObject,

@@ -1,18 +1,18 @@
 /**
- * Plans which settings to send to a running process, so that it has those of its file without a
- * restart.
+ * Plans which settings to send to a running process, so that it matches its configuration file without
+ * a restart. Pure.
  *
- * A process is compared with the settings it would have if it started from the file now. So a key
- * that was removed returns to its default, and a value that was changed from outside is set again.
- * Keys that the process does not list, and those in the annotation `gantrymq.io/unmanaged-config`,
- * are left alone. Another version has other defaults, and may refuse to change a key while it runs,
- * so it gets only the keys that the operator has reason to set. Pure.
+ * A process is compared with the settings that it would have if it started from the file now. So a
+ * removed key returns to its default, and a value that was changed from outside is reset. Keys that the
+ * process does not list, and keys in the annotation `gantrymq.io/unmanaged-config`, are ignored. A
+ * process of another version has other defaults and may refuse live changes. It gets only the keys that
+ * the operator has a reason to set.
  */
 import { formatRoleFile, hashText, type KeyTable, type Properties } from '../../../manifest/mod.ts';
 import type { Settings } from '../../admin/mod.ts';
 import type { PodFacts } from '../pod-facts.ts';
 
-/** Sends a process the settings in which it differs. `kind` appears in events, so do not rename it. */
+/** Sends a process the settings that differ. `kind` appears in events, so do not rename it. */
 export interface SendSettings {
   readonly kind: 'SendSettings';
   readonly unit: string;
@@ -22,7 +22,7 @@ export interface SendSettings {
   readonly isRepair: boolean;
 }
 
-/** Marks a pod with its role, for people and Services, and with the settings that it has. */
+/** Labels a pod with its role, for people and Services, and records which settings it has. */
 export interface MarkPod {
   readonly kind: 'MarkPod';
   readonly pod: string;
@@ -37,7 +37,7 @@ export interface AskedUnit {
   readonly pod: PodFacts;
   readonly address: string;
   readonly shown: Settings;
-  /** The role for the label of its pod. */
+  /** The value for the pod's role label. */
   readonly role: string | undefined;
 }
 
@@ -84,7 +84,7 @@ export function planUnitSettings(
   return { actions: [...updates, ...(isMarked ? [] : [mark])], hash };
 }
 
-/** The hash of a process that has all live settings of `properties`. */
+/** The settings hash that a process has once it has all live settings of `properties`. */
 export function hashSettings(properties: Properties, options: SettingsOptions): string {
   return hashText(formatRoleFile(Object.fromEntries(managedSettings(properties, options))));
 }

@@ -2,15 +2,15 @@
 import type { KeyTable, Properties } from '../../../manifest/mod.ts';
 
 export interface CheckedProperties {
-  /** What the role will start with. */
+  /** The settings that the role will start with. */
   readonly properties: Properties;
   /** Refused keys, each with the reason. */
   readonly refused: ReadonlyMap<string, string>;
 }
 
 /**
- * `wanted` without the settings that would keep the role from starting. A refused key keeps its
- * value from `current`: a typing error must neither stop a broker nor restore a default.
+ * Removes from `wanted` the settings that would keep the role from starting. A refused key keeps its
+ * value from `current`, because a typo must neither stop a broker nor restore a default.
  */
 export function checkProperties(
   wanted: Properties,
@@ -28,6 +28,6 @@ export function checkProperties(
   const properties = Object.fromEntries(kept);
   const left = keys.refusals(properties);
   if (left.size === 0) return { properties, refused };
-  // Each key is valid by itself, but not all of them together.
+  // Each key is valid by itself, but the combination is invalid. Keep the current file.
   return { properties: current ?? properties, refused: new Map([...refused, ...left]) };
 }

@@ -58,8 +58,8 @@ export interface SetToDelete {
 }
 
 /**
- * Deletes a StatefulSet and leaves its pods. Until there is a new one, `owner` is an owner of the
- * pods too: if `owner` is deleted meanwhile, the pods are still deleted with it.
+ * Deletes a StatefulSet but keeps its pods. Until the new StatefulSet exists, `owner` also owns the
+ * pods, so that the pods are deleted if `owner` is deleted meanwhile.
  */
 export async function orphanStatefulSet(
   { client }: Pick<Context, 'client'>,

@@ -9,7 +9,7 @@ export interface VolumeFindings {
   readonly missing: readonly string[];
 }
 
-/** Worst first: problems that a person has to solve come before those that solve themselves. */
+/** Worst first. Problems that need a person come before problems that go away without help. */
 const WORST_FIRST: readonly ReasonOf<'VolumesReady'>[] = [
   'ForeignClaim',
   'Lost',

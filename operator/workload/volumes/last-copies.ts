@@ -9,10 +9,10 @@ import type { ObservedUnit } from '../unit.ts';
 
 /** Data of a unit that the other units of its group lack, although they are in sync. */
 export interface KeptData {
-  /** False if the unit may have such data, and does not answer. */
+  /** False if the unit does not answer, so that it is unknown whether it has the data. */
   readonly isKnown: boolean;
   readonly why: string;
-  /** What a person can do, so that the unit may go. */
+  /** What a person can do so that the unit can be removed. */
   readonly advice: string;
 }
 
@@ -39,8 +39,8 @@ export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string
 }
 
 /**
- * Like `lastCopies`, for kept data that would be deleted with its pod. A pod that does not answer may
- * stop: nobody can read its data, and only a new pod may repair it.
+ * Like `lastCopies`, but for `KeptData` that would be deleted with its pod. A pod that does not answer
+ * may be stopped, because nobody can read its data, and only a new pod may repair it.
  */
 export function keptWithPods({ units, storage, keptData }: Keeping): ReadonlyMap<string, string> {
   return new Map(

@@ -19,7 +19,6 @@ import { type ClaimFacts, isMoving } from '../claim-facts.ts';
 import type { SetFacts } from '../stateful-set-facts.ts';
 import { claimsToGuard, type GuardClaim } from './guard.ts';
 
-/** A StatefulSet with the claims of its pods. */
 export interface VolumeOwner {
   readonly name: string;
   readonly set: SetFacts | undefined;
@@ -51,12 +50,12 @@ export interface VolumeProblem {
 export interface VolumePlan {
   readonly guard: readonly GuardClaim[];
   readonly change: ChangeClaim | undefined;
-  /** UIDs of the sets to recreate, by name; noted in the status before that is done. */
+  /** By name, the UIDs of the StatefulSets to recreate. The status records them in advance. */
   readonly recreate: ReadonlyMap<string, string>;
   /** Sets whose pods must restart for their file systems to grow. */
   readonly restart: ReadonlySet<string>;
   readonly problems: readonly VolumeProblem[];
-  /** The largest size that every claim has. */
+  /** The size of the smallest claim. */
   readonly floorBytes: number | undefined;
 }
 
@@ -67,7 +66,7 @@ export interface VolumeOptions {
   readonly isExpandable: boolean | undefined;
 }
 
-/** After this time, the driver is assumed to grow the file system only while no pod uses it. */
+/** After this time, assume that the storage driver can grow a file system only while it is unused. */
 const ONLINE_RESIZE_MS = 120_000;
 
 export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptions): VolumePlan {
@@ -79,7 +78,7 @@ export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptio
   const wanted = claims.filter((claim) => changeOf(claim, storage) !== undefined);
   const isBlocked = isExpandable === false && wanted.some((claim) => isTooSmall(claim, storage));
   const growing = owners.find((owner) => owner.claims.some(isGrowing));
-  // One set at a time, so that a problem of the driver affects only the first.
+  // Grow one set at a time, so that a problem in the storage driver affects only the first set.
   const next = isBlocked
     ? undefined
     : owners
@@ -129,8 +128,8 @@ function changeOf(claim: ClaimFacts, storage: StorageSpec): ChangeClaim | undefi
 }
 
 /**
- * What the claim should ask for. It may be lowered only while the volume has not grown yet, and
- * only to more than its current size: one byte more is enough for Kubernetes to cancel the
+ * The size that the claim should request. A request may be lowered only while the volume has not grown
+ * yet, and must stay above the current size. One byte more is enough for Kubernetes to cancel the
  * expansion.
  */
 function requestFor({ requestedBytes, capacityBytes }: ClaimFacts, wantedBytes: number): number {
@@ -207,7 +206,7 @@ function problemsOf(claim: ClaimFacts, { dataOwner }: VolumeOwner): VolumeProble
   return [{ reason: 'Expanding', message: `claim ${name} grows from ${sizes}` }];
 }
 
-/** A claim has no class if there was no default class when it was created. */
+/** Explains a pending claim. A claim has no class if no default class existed at its creation. */
 function pendingProblem({ name, storageClass, isClassMissing }: ClaimFacts): VolumeProblem {
   if (isClassMissing === true) {
     const message = `claim ${name} waits for the storage class ${storageClass}, which does not exist`;
@@ -236,7 +235,7 @@ function sizeOf({ requestedBytes, capacityBytes }: ClaimFacts): number {
 
 const UNITS = ['Ti', 'Gi', 'Mi', 'Ki'] as const;
 
-/** As a quantity, spelled like `usual` when that is the same amount. */
+/** Formats `bytes` as a Kubernetes quantity. Returns `usual` if that is the same amount. */
 export function showBytes(bytes: number, usual?: string): string {
   if (usual !== undefined && requireBytes(usual) === bytes) return usual;
   const unit = UNITS.find((name) => bytes > 0 && bytes % requireBytes(`1${name}`) === 0);

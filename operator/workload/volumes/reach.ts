@@ -1,10 +1,10 @@
-/** Finds out, for a pod that no node takes, whether any node is left that can reach its volume. */
+/** For a pod that cannot be scheduled, finds out whether any node can still reach its volume. */
 import { type Context, KubeError, type KubeObject, resources } from '../../kube/mod.ts';
 import type { ClaimFacts } from '../claim-facts.ts';
 import { type LiveNode, stateOfNode } from '../node-state.ts';
 import type { PodFacts } from '../pod-facts.ts';
 
-/** `Likely`: the scheduler says so, but the operator cannot check it. */
+/** `Likely` means that the scheduler reports the loss, but the operator cannot verify it. */
 export type VolumeLoss = 'Certain' | 'Likely';
 
 interface Term {
@@ -34,7 +34,7 @@ export async function findVolumeLoss(
     throw error;
   });
   if (isReachable !== undefined) return isReachable ? undefined : 'Certain';
-  // A cordoned or unready node may be the node that has the volume.
+  // Assume no loss if a node is cordoned or unready, because that node may have the volume.
   const { message } = pod.trouble;
   const isOnlyVolume = !/unschedulable|node\.kubernetes\.io\//.test(message);
   return isOnlyVolume && /volume.{0,3} node affinity/i.test(message) ? 'Likely' : undefined;

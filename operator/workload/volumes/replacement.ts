@@ -20,16 +20,16 @@ export interface Replacement {
   readonly why: string;
 }
 
-/** For a unit whose volume cannot stay. */
+/** The state of a unit whose volume must be replaced. */
 export interface UnitVolume {
   readonly isLost: boolean;
-  /** Present when its claim may be deleted now. */
+  /** Present if the unit's claim may be deleted now. */
   readonly due?: Replacement;
   readonly problem: VolumeProblem;
 }
 
 export interface ReplacementPlan {
-  /** By unit. */
+  /** By unit name. */
   readonly units: ReadonlyMap<string, UnitVolume>;
   readonly stall: Stall | undefined;
 }
@@ -43,7 +43,7 @@ export interface ReplacementFacts {
   readonly keptData?: ReadonlyMap<string, KeptData>;
 }
 
-/** An autoscaler may add a node within this time. */
+/** Time to wait before a volume counts as lost, because an autoscaler may still add a node. */
 const GRACE_MS = 60_000;
 
 export function planReplacements(facts: ReplacementFacts): ReplacementPlan {
@@ -137,7 +137,7 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
   };
 }
 
-/** The deletion of a claim cannot be undone; see `keptWithPods`. */
+/** Why `KeptData` prevents a claim's move. If the claim is already being deleted, see `keptWithPods`. */
 function findKept(unit: ObservedUnit, claim: ClaimFacts, { keptData }: ReplacementFacts) {
   const kept = claim.isDeleting ? undefined : keptData?.get(unit.name);
   if (kept === undefined) return undefined;
@@ -157,7 +157,9 @@ function mayMove(unit: ObservedUnit, claim: ClaimFacts, { units }: ReplacementFa
   return (claim.isDeleting || isKnown) && hasCopy(unit, units);
 }
 
-/** Otherwise the StatefulSet would make a claim of the old class again. */
+/**
+ * Whether the StatefulSet has the new storage class. If not, it would recreate the old kind of claim.
+ */
 function hasNewTemplate({ set }: ObservedUnit, { storageClassName }: StorageSpec): boolean {
   const isNew = set?.claimTemplates[0]?.spec['storageClassName'] === storageClassName;
   return isNew && set?.isDeleting === false;
@@ -167,20 +169,20 @@ function othersOf({ name, setName }: ObservedUnit, units: readonly ObservedUnit[
   return units.filter((one) => one.setName === setName && one.name !== name);
 }
 
-/** Name servers have no leader; brokers register with them again. */
+/** Whether another serving pod has all the data. Any name server counts: brokers register again. */
 function hasCopy(unit: ObservedUnit, units: readonly ObservedUnit[]): boolean {
   return othersOf(unit, units)
     .filter((other) => isServing(other) && !other.claims.some(({ isDeleting }) => isDeleting))
     .some(({ membership }) => {
       if (membership === undefined) return true;
-      // A leader that serves hands over before its pod is replaced.
+      // If this unit is the serving leader, it hands over before its pod is replaced.
       const hasLeader =
         membership.isLeader || (unit.membership?.isLeader === true && isServing(unit));
       return hasLeader && membership.isInSync === true;
     });
 }
 
-/** Only a person can know that a silent node will not come back. */
+/** Reports a node that stopped answering. Only a person can know that the node will not come back. */
 function findSilentNode({ units, recovery, nowMs }: ReplacementFacts): Stall | undefined {
   const afterMs = Math.max(parseDurationMs(recovery.after), GRACE_MS);
   const [pod] = units

@@ -4,7 +4,6 @@ import { block } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';
 import { oneOf } from '../schema/scalars.ts';
 
-/** The fields of a spec that have an `s3`. */
 export const BUCKET_FIELDS = ['backup', 'restore', 'tiering'] as const;
 
 export const text = (pattern: string, expected: string, description: string, maxLength = 253) =>

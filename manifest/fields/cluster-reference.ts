@@ -25,7 +25,7 @@ interface WithCluster {
   readonly clusterRef: ClusterReference;
 }
 
-/** A move to another cluster would make a new topic or group, and leave the old one unmanaged. */
+/** Forbids a move to another cluster, which would leave the old topic or group unmanaged. */
 export function clusterReferenceTransition<Spec extends WithCluster>(): TransitionRule<Spec> {
   return {
     path: 'spec.clusterRef',

@@ -161,7 +161,7 @@ const RESERVED: ReservedKeys = {
 const reservedIn = ({ config }: DashboardSpec) =>
   Object.entries(RESERVED).filter(([key]) => Object.hasOwn(config, key));
 
-/** These rules are written as if the block were a whole spec. */
+/** In these rules, `spec` and `self` mean the `dashboard` block, not the cluster's spec. */
 const ownRules: readonly Rule<DashboardSpec>[] = [
   {
     path: 'spec.oidc',

@@ -4,7 +4,7 @@ import { block } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';
 import { dnsLabel, integer, listMap, oneOf, textMap } from '../schema/scalars.ts';
 
-/** The highest number of groups in a cluster, plus one for its name servers. */
+/** Maximum number of external Services: one per broker group, plus one for the name servers. */
 export const TARGETS_MAX = 32 * 64 + 1;
 const WORD = '([a-z0-9]|\\{name\\})';
 const LABEL = `${WORD}(-*${WORD})*`;
@@ -114,7 +114,7 @@ interface WithExternal {
   readonly nameServer?: { readonly external?: unknown };
 }
 
-/** CEL: an optional flag is set. */
+/** A CEL expression that is true if the optional flag `field` is set. */
 const isSet = (field: string): string => `(has(self.${field}) && self.${field})`;
 
 export const externalRules: readonly Rule<WithExternal>[] = [

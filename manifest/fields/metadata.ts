@@ -5,14 +5,13 @@ import { anyTextMap, dnsLabel, oneOf } from '../schema/scalars.ts';
 
 /** The version for new manifests. */
 export const API_VERSION = 'gantrymq.io/v1';
-/** This version has the same fields. The operator uses it, because every release's CRDs serve it. */
+/** The older version, with the same fields. The operator uses it because all releases serve it. */
 export const OLDEST_API_VERSION = 'gantrymq.io/v1alpha1';
 export const API_VERSIONS = [OLDEST_API_VERSION, API_VERSION] as const;
 
-/** The default namespace. */
 const DEFAULT_NAMESPACE = 'default';
 
-/** The name is a prefix in host names and labels of all rendered objects. */
+/** Names are short because they are prefixes in the host names and labels of rendered objects. */
 const COMPONENT_NAME_LENGTH_MAX = 40;
 
 const metadataOf = <Name extends TSchema>(name: Name) =>
@@ -44,7 +43,7 @@ const entityMetadata = metadataOf(
 
 export type Metadata = Static<typeof componentMetadata>;
 
-/** A manifest of `kind` as it is written: the spec with its defaults, no status. */
+/** The schema of a manifest of `kind`: the spec with its defaults, and no status. */
 export const manifestOf = <const Kind extends string, Spec extends TSchema>(
   kind: Kind,
   spec: Spec,

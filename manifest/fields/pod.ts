@@ -46,9 +46,7 @@ export const podBlock = (graceSeconds: number) =>
 
 export type PodOptions = Static<ReturnType<typeof podBlock>>;
 
-/**
- * Any patch, except for the fields that rules forbid: CEL rules need those fields in the schema.
- */
+/** Accepts any patch. The forbidden fields are declared only so that CEL rules can refuse them. */
 const podPatch = opaque({
   description: 'JSON merge patch of the pod template, applied last.',
   properties: {

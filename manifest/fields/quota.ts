@@ -7,7 +7,7 @@ import { integer, quantity } from '../schema/scalars.ts';
 const count = (description: string) => Type.Optional(integer(1, 1_000_000_000, { description }));
 const size = (description: string) => Type.Optional(quantity({ description }));
 
-/** Without the suffix m, which means thousandths: 100m would be one byte. */
+/** A size that may not have the suffix `m`, which means thousandths: `100m` would be one byte. */
 const wholeSize = (description: string) =>
   Type.Optional(
     Type.String({
@@ -60,7 +60,7 @@ export const tenantLimits = () =>
 /** The highest limit that brokers accept. */
 const LIMIT_MAX = 999_999_999_999_999;
 
-/** The limits as brokers take them, sorted by name. A size of 0 is no limit. */
+/** Converts the limits to the brokers' format, sorted by name. A size of 0 means no limit. */
 export function limitsOf(
   quota: Readonly<Record<string, number | string | undefined>> = {},
 ): [name: string, limit: number][] {

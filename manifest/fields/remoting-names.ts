@@ -43,7 +43,7 @@ const RESERVED_GROUPS = [
 export const reservedTopics = `^(rmq_sys_.*|%RETRY%.*|%DLQ%.*|${RESERVED_TOPICS.join('|')})$`;
 export const reservedGroups = `^(CID_RMQ_SYS_.*|${RESERVED_GROUPS.join('|')})$`;
 
-/** The field with the name for clients. */
+/** Describes the spec field that holds the name that clients use. */
 interface NameRules<Field extends string> {
   readonly field: Field;
   readonly noun: 'topic' | 'group';
@@ -53,7 +53,7 @@ interface NameRules<Field extends string> {
 
 type WithName<Field extends string> = { readonly [Name in Field]?: string | undefined };
 
-/** The name for clients must be valid on brokers and not reserved. */
+/** Rules that the name that clients use is valid on brokers and is not reserved. */
 export function nameRules<Field extends string>({
   field,
   noun,
@@ -74,7 +74,7 @@ export function nameRules<Field extends string>({
       stated: `metadata.name cannot be the name of a ${noun}, which has at most ${lengthMax} letters and no dots; set ${field}`,
     },
     {
-      // Names of objects are in lower case, so they are never reserved.
+      // The default, `metadata.name`, needs no check: it is in lower case, and so never reserved.
       path,
       cel: `!has(self.${field}) || !self.${field}.matches('${reserved}')`,
       holds: ({ spec }) => !new RegExp(reserved).test(spec[field] ?? ''),

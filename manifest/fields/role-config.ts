@@ -1,4 +1,7 @@
-/** `config`: keys of the role's file that have no field; and the rules for `overrides`. */
+/**
+ * `config` holds the keys of a role's file that have no field in the spec. Also the rules for
+ * `overrides`.
+ */
 import Type from 'typebox';
 import type { Rule } from '../schema/rule.ts';
 import type { PodOptions } from './pod.ts';
@@ -39,7 +42,7 @@ interface WithOverrides {
   readonly pod: PodOptions;
 }
 
-/** Overriding selectors or names would disconnect the rendered objects from each other. */
+/** Forbids overriding selectors and names, which would disconnect the rendered objects. */
 export function overrideRules<Spec extends WithOverrides>(): Rule<Spec>[] {
   return [
     {

@@ -1,4 +1,4 @@
-/** What all routes of the Gateway API have. */
+/** The fields that all routes of the Gateway API share. */
 import Type, { type Static, type TObject } from 'typebox';
 import { block } from '../schema/block.ts';
 import { dnsLabel, dnsName, textMap } from '../schema/scalars.ts';

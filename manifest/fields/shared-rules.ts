@@ -50,24 +50,24 @@ export function storageTransitions<Spec extends WithStorage>(
   ];
 }
 
-/** CEL: an optional field of the spec has not changed. Cheaper than optional types (`?`). */
+/** A CEL expression that an optional field has not changed. It costs less than optional types (`?`). */
 export function unchanged(field: string): string {
   return `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`;
 }
 
-/** CEL, at the root: as `unchanged`, for a field whose default is the name of the object. */
+/** Like `unchanged`, for a field that defaults to the object's name. For rules at the root. */
 export function unchangedName(field: string): string {
   const [now, before] = [`self.spec.${field}`, `oldSelf.spec.${field}`];
   const name = 'self.metadata.name';
   return `has(${now}) ? (has(${before}) ? ${now} == ${before} : ${now} == ${name}) : (!has(${before}) || ${before} == ${name})`;
 }
 
-/** CEL: the size is not below `floor`. */
+/** A CEL expression that the storage size is at least `floor`. */
 function atLeast(floor: string): string {
   return `quantity(self.spec.storage.size).compareTo(quantity(${floor})) >= 0`;
 }
 
-/** Rows for fields that `gantry up` refuses. `does` says what only the operator can do. */
+/** Marks `fields` as refused by `gantry up`. `does` says what only the operator can do. */
 export function operatorOnly(does: string, ...fields: readonly string[]): UnimplementedField[] {
   return fields.map((field) => ({
     path: `spec.${field}`,

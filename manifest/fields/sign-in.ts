@@ -1,4 +1,4 @@
-/** Sign-in without a password: whose tokens a cluster accepts, and the subjects of a User. */
+/** Fields for sign-in without a password: the token issuers of a cluster, and the subjects of a User. */
 import Type from 'typebox';
 import { block } from '../schema/block.ts';
 import { dnsLabel, dnsName } from '../schema/scalars.ts';

@@ -1,4 +1,6 @@
-/** `site`: pairs a cluster with one of the same name in another Kubernetes or namespace (ADR 66). */
+/**
+ * `site` pairs two clusters of the same name in different Kubernetes clusters or namespaces (ADR 66).
+ */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { dnsLabel, integer, listMap, quantity } from '../schema/scalars.ts';

@@ -43,7 +43,7 @@ const clientMetrics = Type.Optional(
 const description = 'Export to an OpenTelemetry collector. Left out, there is none.';
 const ofProxy = block({ ...ofAll, tracePercent, clientMetrics }, { description });
 
-/** The block of each kind. A RocketMQCluster has the same fields as a Proxy. */
+/** The `telemetry` block of each kind. A RocketMQCluster has the same fields as a Proxy. */
 export const telemetryBlocks = {
   Controller: Type.Optional(block(ofAll, { description })),
   BrokerSet: Type.Optional(block({ ...ofAll, tracePercent }, { description })),

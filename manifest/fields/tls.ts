@@ -69,7 +69,7 @@ const serverName = () =>
       'A name in the certificates of all servers. They check it when they call each other.',
   });
 
-/** For name servers, controllers and brokers. */
+/** The `tls` block of name servers, controllers and brokers. */
 export const serverTlsBlock = () =>
   block(
     { ...tlsBlock().properties, serverName: Type.Optional(serverName()) },
@@ -90,7 +90,7 @@ export const clusterTlsBlock = () =>
     }),
   });
 
-/** For a proxy, whose own `tls` is about its clients. */
+/** TLS for a proxy's connections to brokers. The proxy's `tls` block is for its clients. */
 export const brokerTlsBlock = () =>
   block(
     {

@@ -23,7 +23,7 @@ import type {
 } from '../schema/rule.ts';
 import { type BrokerSetSpec, clusterName, groupPrefix, isDledger } from './broker-set.ts';
 
-/** The name of a pod with the hash of its revision must fit into a label. */
+/** Group names are limited so that a pod's name plus its revision hash fits into a label. */
 const GROUP_NAME_LENGTH_MAX = 42;
 
 /** Keys of broker.conf that the operator renders itself, and what to use instead. */
@@ -243,7 +243,7 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
   restoreTransition<BrokerSetSpec>(),
 ];
 
-/** Changes that only the operator can make. */
+/** Changes that the operator can make, but `gantry up` refuses. */
 export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[] = [
   {
     path: 'spec.controllers',

@@ -156,12 +156,11 @@ export const brokerSetManifest = manifestOf('BrokerSet', brokerSetSpec);
 
 export type BrokerSet = Static<typeof brokerSetManifest>;
 
-/** The prefix in the names of all groups of the set. */
 export function groupPrefix({ metadata, spec }: Named<BrokerSetSpec>): string {
   return spec.groupPrefix ?? metadata.name;
 }
 
-/** The indexes of the wanted groups: the first `groups` that are not retired. */
+/** The indexes of the wanted groups: the lowest `groups` indexes that are not in `retire`. */
 export function activeGroups({
   groups,
   retire,
@@ -173,7 +172,7 @@ export function activeGroups({
   return indexes;
 }
 
-/** The name of the cluster for clients. */
+/** The cluster name that clients use. */
 export function clusterName({ metadata, spec }: Named<BrokerSetSpec>): string {
   return spec.clusterName ?? metadata.name;
 }

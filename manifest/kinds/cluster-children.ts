@@ -11,7 +11,7 @@ import { securityFields } from './cluster-security.ts';
 import { siteFields } from './cluster-site.ts';
 import { type ClusterSpec, INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
 
-/** A component, and for each field of its spec the place of that field in the RocketMQCluster. */
+/** The manifest of a component, and where each of its fields comes from in the RocketMQCluster. */
 export interface Child {
   readonly kind: 'NameServer' | 'Controller' | 'BrokerSet' | 'Proxy';
   readonly manifest: Readonly<Record<string, unknown>>;
@@ -79,7 +79,7 @@ function proxyOf(cluster: RocketMQCluster): Child[] {
   return [child(cluster, 'Proxy', { name, path: 'spec.proxy', given, extra })];
 }
 
-/** A group of one broker needs no controllers, except to get more brokers later. */
+/** Whether the set needs controllers now. A group of one broker needs them only to grow later. */
 export function needsControllers(
   set: Partial<Pick<BrokerSetSpec, 'election' | 'replicas'>>,
 ): boolean {
@@ -135,11 +135,11 @@ function child(
   };
 }
 
-/** Labels of tools such as Helm. A tool would treat a component with its label as its own object. */
+/** Labels of tools such as Helm. They are not inherited, or the tool would claim the component. */
 const OF_TOOLS =
   /^(?:app\.kubernetes\.io\/(?:managed-by|instance|version)|helm\.sh\/.*|argocd\.argoproj\.io\/.*|[a-z]+\.toolkit\.fluxcd\.io\/.*)$/;
 
-/** The labels of a cluster that its components inherit, and the label with its name. */
+/** The labels of a cluster's components: the inherited labels, plus one with the cluster's name. */
 export function labelsOfChildren({
   name,
   labels: given,
@@ -148,7 +148,7 @@ export function labelsOfChildren({
   return { ...Object.fromEntries(inherited), [CLUSTER_LABEL]: name };
 }
 
-/** The retention of claims from `deletionPolicy`, which a component may override. */
+/** Derives the retention of claims from `deletionPolicy`. A component may override the retention. */
 function storageOf(
   { deletionPolicy }: RocketMQCluster['spec'],
   given: Readonly<Record<string, unknown>>,

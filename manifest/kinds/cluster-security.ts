@@ -8,20 +8,20 @@ import type { RocketMQCluster } from './rocketmq-cluster.ts';
 
 type Role = 'NameServer' | 'Controller' | 'BrokerSet' | 'Proxy';
 
-/** The objects that a cluster makes, and the name by which its servers know each other. */
+/** The names of a cluster's security objects, and the TLS server name that its servers share. */
 export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'namespace'>) {
   return {
     /** The Secret that the pods mount. */
     tlsSecret: `${name}-server-tls`,
-    /** The newest certificate, from the operator's authority or from cert-manager. */
+    /** The next two Secrets hold the newest certificate, from the operator's CA or from cert-manager. */
     authoritySecret: `${name}-authority`,
     issuedSecret: `${name}-issued-tls`,
     caBundle: `${name}-ca-bundle`,
     serverSecret: `${name}-server-user`,
-    /** Holds only the identity of proxies, which is derived from the user of the servers. */
+    /** Holds only the proxies' credentials, which are derived from the servers' user. */
     proxySecret: `${name}-proxy-user`,
     adminSecret: `${name}-admin`,
-    /** The authorities of the servers and of the clients. */
+    /** Holds the CA certificates of the servers and of the clients. */
     trustSecret: `${name}-trusted-authorities`,
     issuersSecret: `${name}-token-issuers`,
     serverName: `${name}-servers.${namespace}.svc`,
@@ -34,7 +34,7 @@ export function issuerNames({ spec: { auth } }: RocketMQCluster): string[] {
   return auth?.serviceAccounts?.enabled === true ? [KUBERNETES_ISSUER, ...names] : names;
 }
 
-/** By default each cluster has its own audience, so it cannot use tokens meant for another cluster. */
+/** By default each cluster has its own audience, so that it refuses tokens meant for another cluster. */
 export function serviceAccountAudience({ metadata, spec }: RocketMQCluster): string {
   return spec.auth?.serviceAccounts?.audience ?? `${metadata.name}.${metadata.namespace}.gantry`;
 }

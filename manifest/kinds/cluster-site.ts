@@ -1,11 +1,12 @@
-/** What `site` of a RocketMQCluster needs, and what it means for its broker sets. Pure. */
+/**
+ * The requirements for `site` in a RocketMQCluster, and the fields that it gives to broker sets. Pure.
+ */
 import type { SetSiteSpec, SiteSpec } from '../fields/site.ts';
 import type { Template } from '../schema/block.ts';
 import type { Rule, TransitionRule } from '../schema/rule.ts';
 import { type BrokerSetSpec, isDledger } from './broker-set.ts';
 import { celIsDledger } from './broker-set-rules.ts';
 
-/** The fields that are read here. */
 interface ClusterSpec {
   readonly site?: SiteSpec;
   readonly controller?: object;
@@ -14,7 +15,7 @@ interface ClusterSpec {
   readonly auth?: Template<BrokerSetSpec['auth']>;
 }
 
-/** Returns nothing until the cluster has `tls` and `auth`: its brokers would refuse the options. */
+/** Returns nothing until the cluster has `tls` and `auth`, because brokers would refuse site options. */
 export function siteFields(spec: ClusterSpec): { readonly site?: SetSiteSpec } {
   if (spec.site === undefined || !hasTls(spec) || !hasAuth(spec)) return {};
   const { primary, generation: _generation, secretName: _secretName, ...link } = spec.site;

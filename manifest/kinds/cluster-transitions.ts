@@ -1,10 +1,10 @@
 /**
- * Changes of a RocketMQCluster that one of its components would refuse. With these rules the API
- * server refuses them at once, and not only when the operator passes them on.
+ * Rules against changes of a RocketMQCluster that one of its components would refuse. With these rules,
+ * the API server refuses the change at once, and not only when the operator passes it on.
  *
- * The cluster has no defaults for its components, so each rule supplies them. The rules are at the
- * root, because they need the status: a cluster that is stalled by an invalid spec may already
- * differ from its components, and must be able to go back. Then only the components decide.
+ * The cluster has no defaults for its components, so each rule supplies the defaults. The rules are at
+ * the root because they read the status. They do not apply to a cluster that is stalled by an invalid
+ * spec: that spec may differ from the components, and the user must be able to revert it.
  */
 
 import type { TSchema } from 'typebox';
@@ -32,7 +32,7 @@ interface Change {
   readonly now: Block;
   readonly before: Block;
   readonly name: string;
-  /** From the status of the cluster. */
+  /** The size of the component's smallest volume, from the cluster's status. */
   readonly volumeFloor: string | undefined;
 }
 
@@ -40,7 +40,7 @@ interface Change {
 interface CelChange {
   readonly now: CelBlock;
   readonly before: CelBlock;
-  /** Whether `entry` of `status.components` is this component. */
+  /** A CEL expression that `entry` of `status.components` is this component. */
   readonly isEntry: string;
 }
 
@@ -54,7 +54,9 @@ interface CelBlock {
 interface ComponentRule {
   readonly field: string;
   readonly cel: (change: CelChange) => string;
-  /** An exception that does not read `before`. Kept separate, because nested loops cost too much. */
+  /**
+   * An exception to the rule that does not read `before`. It is separate to avoid costly nested loops.
+   */
   readonly unless?: (change: CelChange) => string;
   readonly holds: (change: Change) => boolean;
   readonly message: string;
@@ -102,7 +104,7 @@ export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
   ),
 ];
 
-/** The same rules as `storageTransitions` gives the component with this `spec`. */
+/** The rules of `storageTransitions`, for the component whose schema is `spec`. */
 function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
   const { size } = (withDefaults(spec, {}) as { storage: { size: string } }).storage;
   const bytesOf = ({ storage }: Block): number => requireBytes(storage?.size ?? size);
@@ -134,7 +136,7 @@ function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
 
 function storageClassRule(canMigrate: boolean): ComponentRule {
   const field = 'storage.storageClassName';
-  // A space stands for no class: the empty name is a real value, and no class name has a space.
+  // Use a space for "no class". The empty name is a valid value, but no class name has a space.
   const classOf = (block: CelBlock): string => block.value(field, "' '");
   const migrates = ({ now }: CelChange): string =>
     `${now.value('storage.migrate', 'false')} && ${now.has(field)}`;
@@ -150,7 +152,7 @@ function storageClassRule(canMigrate: boolean): ComponentRule {
   };
 }
 
-/** A cluster keeps its controllers once it has them, also without the block `controller`. */
+/** Applies a rule to name servers or controllers. Controllers may exist without their block. */
 function ofServers(
   rule: ComponentRule,
   block: 'nameServer' | 'controller',
@@ -179,7 +181,9 @@ function ofServers(
   };
 }
 
-/** The path of a rule cannot name an entry of a list, so its message names the field. */
+/**
+ * Applies a rule to all broker sets. The message names the field, as a path cannot name a list entry.
+ */
 function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
   const change = {
     now: celBlock('set'),
@@ -202,7 +206,7 @@ function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
   };
 }
 
-/** The fields below `steps` of the variable `base`. Any step on the way may be left out. */
+/** Builds CEL accessors for the fields below `base` and `steps`. Any level may be missing. */
 function celBlock(base: string, ...steps: readonly string[]): CelBlock {
   const pathsTo = (field: string): string[] =>
     [...steps, ...field.split('.')].map((_, at, all) => [base, ...all.slice(0, at + 1)].join('.'));
@@ -220,12 +224,12 @@ function anyOf(...conditions: readonly (string | undefined)[]): string {
   return conditions.filter((one) => one !== undefined).join(' || ');
 }
 
-/** CEL: `condition` is true for an `entry` of `status.components`. */
+/** A CEL expression that `condition` is true for some `entry` of `status.components`. */
 function someEntry(condition: string): string {
   return `has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, ${condition})`;
 }
 
-/** CEL: `text` is the name of the BrokerSet for `set`. Joining the names costs too much. */
+/** A CEL expression that `text` names the BrokerSet of `set`. Concatenation would cost too much. */
 function isSetName(text: string): string {
   const length = 'size(self.metadata.name)';
   return `(size(${text}) == ${length} + 1 + size(set.name) && ${text}.endsWith('-' + set.name) && ${text}.substring(0, ${length}) == self.metadata.name)`;

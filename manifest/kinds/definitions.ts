@@ -5,7 +5,7 @@ export interface Column {
   readonly name: string;
   readonly type: 'string' | 'integer' | 'date';
   readonly jsonPath: string;
-  /** 1: shown only with `-o wide`. */
+  /** If 1, the column is shown only with `-o wide`. */
   readonly priority?: 1;
 }
 
@@ -28,7 +28,7 @@ const condition = (type: string): string => `.status.conditions[?(@.type=="${typ
 
 const ready: Column = { name: 'Ready', type: 'string', jsonPath: condition('Ready') };
 const version: Column = { name: 'Version', type: 'string', jsonPath: '.status.version' };
-/** The reason of the condition `Ready`, which is one word; messages may be long. */
+/** Shows the one-word reason of the condition `Ready`, because its message may be long. */
 const reason: Column = {
   name: 'Reason',
   type: 'string',

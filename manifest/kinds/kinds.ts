@@ -75,9 +75,9 @@ export interface Kind<Manifest> {
   readonly unimplemented: readonly UnimplementedField[];
   /** Adds defaults and checks the schema. */
   readonly read: (written: unknown) => Read<Manifest>;
-  /** Broken rules, and fields that are not implemented yet. */
+  /** Returns the violated rules, and the fields that are not implemented yet. */
   readonly refusals: (manifest: Manifest, runner: Runner) => readonly Problem[];
-  /** Rules that forbid `runner`, by default the operator, to change `before` to `now`. */
+  /** Returns the rules that forbid `runner` (by default the operator) to change `before` to `now`. */
   readonly forbidden: (now: Manifest, before: Manifest, runner?: Runner) => readonly Problem[];
 }
 
@@ -204,8 +204,8 @@ export type KindName = keyof typeof kinds;
 export type ComponentManifest = NameServer | Controller | BrokerSet | Proxy;
 
 /**
- * Rules that forbid the change from `before` to `now` under `gantry up`. Both have defaults and the
- * same name.
+ * Returns the rules that forbid the change from `before` to `now` under `gantry up`. Both manifests
+ * must have their defaults and the same name.
  */
 export function forbiddenChanges(
   now: ComponentManifest,

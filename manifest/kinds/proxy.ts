@@ -90,7 +90,7 @@ const ownFields = {
     { default: {}, description: 'Where clients connect.' },
   ),
   config: configField(),
-  // The Java and Go clients use TLS by default.
+  // Permissive by default, because the Java and Go clients use TLS by default.
   tls: tlsBlock('Permissive'),
   brokerTls: Type.Optional(brokerTlsBlock()),
   auth: authBlock(),
@@ -141,7 +141,7 @@ export function proxyClusterName({ metadata, spec }: Proxy): string {
   return spec.clusterRef?.name ?? metadata.labels[labels.cluster.name] ?? metadata.name;
 }
 
-/** The NameServer of a RocketMQCluster has the name of the cluster. */
+/** Resolves `clusterRef` to the cluster's NameServer, which has the same name as the cluster. */
 export function proxyNameServers({ clusterRef, nameServers = {} }: Partial<ProxySpec>): Reference {
   return clusterRef === undefined ? nameServers : { ref: { name: clusterRef.name } };
 }

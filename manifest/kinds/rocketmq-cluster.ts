@@ -31,7 +31,7 @@ import { proxyBlock } from './proxy.ts';
 /** Fields that every component inherits. */
 export const INHERITED = ['version', 'image', 'imagePullPolicy', 'imagePullSecrets'] as const;
 
-// References are added by the RocketMQCluster.
+// Omit the references to other components, because the RocketMQCluster adds them itself.
 const {
   nameServers: _nameServers,
   controllers: _controllers,
@@ -196,7 +196,7 @@ function serversOf({ nameServer, controller, brokerSets }: ClusterSpec) {
   return [nameServer, controller, ...brokerSets];
 }
 
-/** CEL: neither name servers, controllers nor brokers have their own value for the field. */
+/** A CEL expression that no name server, controller or broker set overrides `field`. */
 function noServerSets(field: string): string {
   const each = ['nameServer', 'controller'].map(
     (one) => `(!has(self.${one}) || !has(self.${one}.${field}))`,

@@ -88,12 +88,12 @@ export const topicManifest = entityManifestOf('Topic', topicSpec);
 
 export type Topic = Static<typeof topicManifest>;
 
-/** The name for clients. */
+/** The topic name that clients use. */
 export function topicName({ metadata, spec }: Named<TopicSpec>): string {
   return spec.topicName ?? metadata.name;
 }
 
-/** The fields that stand for one attribute each. A manifest may set the attribute instead. */
+/** Maps spec fields to the topic attributes that they set. A manifest may set the attribute instead. */
 export const TOPIC_ATTRIBUTE_FIELDS = {
   compacted: 'cleanup.policy',
   retentionHours: 'retention.hours',
@@ -177,7 +177,8 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     stated: 'it cannot change',
   },
   {
-    // A manifest that uses only the attribute may change it; the brokers then report any refusal.
+    // The rule applies only if `compacted` is used. If only the attribute is, brokers refuse the
+    // change.
     path: 'spec.compacted',
     cel: `(!has(self.compacted) && !has(oldSelf.compacted)) || ${isCompactedInCel('self')} == ${isCompactedInCel('oldSelf')}`,
     holds: ({ spec: now }, { spec: before }) =>

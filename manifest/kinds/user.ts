@@ -97,7 +97,7 @@ export const userManifest = entityManifestOf('User', userSpec);
 
 export type User = Static<typeof userManifest>;
 
-/** The name for clients. */
+/** The user name that clients use. */
 export function userName({ metadata, spec }: Named<UserSpec>): string {
   return spec.userName ?? metadata.name;
 }
@@ -107,7 +107,7 @@ export function hasPassword({ spec }: Named<UserSpec>): boolean {
   return spec.password.enabled ?? (subject === undefined || spec.password.secretName !== undefined);
 }
 
-/** The subject of the tokens that sign the user in. */
+/** The issuer and subject of the tokens with which the user signs in. */
 export function findTokenSubject({ metadata, spec }: User): UserSpec['oidc'] {
   if (spec.serviceAccountName === undefined) return spec.oidc;
   const subject = `system:serviceaccount:${metadata.namespace}:${spec.serviceAccountName}`;

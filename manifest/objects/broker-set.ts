@@ -79,9 +79,9 @@ export interface GroupShape {
   readonly properties: Properties;
   /** The number of pods; by default the number in the spec. */
   readonly replicas?: number | undefined;
-  /** Whether a pod that the group needs may be evicted now, as when a node is drained. */
+  /** Whether a pod that the group needs may be evicted now, for example when a node is drained. */
   readonly isEvictable?: boolean;
-  /** The number of brokers that the group should have while it runs; by default as in the spec. */
+  /** The number of brokers that the group should have while it runs; by default the spec's number. */
   readonly copies?: number;
   /** Pods that are known not to be in sync. */
   readonly latePods?: readonly string[];
@@ -95,11 +95,11 @@ export interface GroupShape {
 
 export interface GroupContext {
   readonly version: string;
-  /** Tells which keys need a restart. */
+  /** Says which keys take effect only after a restart. */
   readonly keys: Pick<KeyTable, 'isLive'>;
 }
 
-/** All objects of a set whose groups are open, as for `gantry up`. */
+/** Renders all objects of a set with every group open for writing, as `gantry up` needs. */
 export function brokerSetObjects(brokerSet: BrokerSet, context: BrokerContext): Rendered[] {
   const { version, ...servers } = context;
   return [
@@ -120,7 +120,7 @@ export function brokerAccount(brokerSet: BrokerSet, version: string): ServiceAcc
   return serviceAccount(metadataOf(ownerOf(brokerSet, version), accountName(brokerSet)));
 }
 
-/** In the order in which they are needed, the StatefulSet last. */
+/** Renders a group's objects in the order in which they are needed. The StatefulSet is last. */
 export function groupObjects(
   brokerSet: BrokerSet,
   shape: GroupShape,
@@ -162,15 +162,15 @@ export function groupObjects(
   ];
 }
 
-/** Kubernetes would delete the claims of pods that are only stopped for now, as by `suspend`. */
+/** Retains claims while pods are stopped temporarily (`suspend`), or Kubernetes would delete them. */
 function retentionOf({ replicas, storage: { retention } }: BrokerSetSpec, running: number) {
   return running < replicas ? ({ ...retention, whenScaled: 'Retain' } as const) : retention;
 }
 
-/** The number of in-sync brokers that must remain after an eviction, in a group of several. */
+/** The number of in-sync brokers that must remain after an eviction, in a group with replicas. */
 export function keptInSync(spec: BrokerSetSpec): number {
   const majority = Math.floor(spec.replicas / 2) + 1;
-  // A group that needs all of its brokers must not block every drain.
+  // Always allow one eviction. Otherwise a group that needs all brokers would block node drains.
   return Math.min(spec.replicas - 1, Math.max(majority, inSyncReplicas(spec)));
 }
 
@@ -184,13 +184,14 @@ function groupBudget(role: Role, spec: BrokerSetSpec, shape: GroupShape): PodDis
   if (spec.replicas === 1) return budget;
   const matchLabels = { ...selectorOf(role.owner), [labels.inSync.name]: 'true' };
   const minAvailable = isEvictable ? keptInSync(spec) : spec.replicas;
-  // Kubernetes does not count again when a pod loses a label, but it does when the budget changes.
+  // Also exclude late pods by name. Kubernetes recounts when the budget changes, but not when a pod
+  // loses a label.
   const matchExpressions = [{ key: POD_NAME_LABEL, operator: 'NotIn', values: latePods }];
   const selector = { matchLabels, ...(latePods.length > 0 && { matchExpressions }) };
   return { ...budget, spec: { minAvailable, selector } };
 }
 
-/** Selects `onlyPod`, or else all brokers. Each broker passes connections on to the master. */
+/** Selects `onlyPod` if given, or else all brokers, which forward connections to the master. */
 function masterService({ owner }: Role, group: string, onlyPod: string | undefined): Service {
   return {
     apiVersion: 'v1',
@@ -215,18 +216,18 @@ function advertised({ metadata, spec }: BrokerSet, group: string): string {
   return `$(POD_NAME).${group}.${metadata.namespace}.svc`;
 }
 
-/** Tiered storage needs memory for its threads and its cache, and as much again for running loads. */
+/** Requests memory for the tiering threads, the cache, and the cache's size again for running loads. */
 function tierRequests({ tiering }: BrokerSetSpec): Record<string, string> {
   if (tiering === undefined) return {};
   const cacheMiB = (findBytes(tiering.cacheSize) ?? TIER_CACHE_BYTES) / 2 ** 20;
   return { memory: `${Math.ceil(TIERED_BROKER_MIB + 2 * cacheMiB)}Mi` };
 }
 
-/** Node does not consider the memory limit of its container when it sizes the heap. */
+/** Sets the heap limit, because Node ignores the container's memory limit when it sizes the heap. */
 function heapLimit({ spec }: BrokerSet): EnvironmentVariable[] {
   const limits = spec.pod.resources['limits'] as Readonly<Record<string, unknown>> | undefined;
   const limitBytes = findBytes(limits?.['memory']);
-  // The API server refuses invalid quantities itself.
+  // Ignore an invalid quantity here, because the API server refuses it.
   if (limitBytes === undefined) return [];
   const heapBytes = (limitBytes * spec.memory.heapPercent) / 100;
   const heapMiB = Math.floor(heapBytes / 2 ** 20);

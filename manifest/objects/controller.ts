@@ -56,7 +56,7 @@ export function controllerObjects(
     serviceAccount(metadataOf(owner, name)),
     configMap(role, properties),
     headlessService(role, name),
-    // A quorum of three or five survives the loss of one controller.
+    // Allow one eviction, because a quorum of three or five survives the loss of one controller.
     disruptionBudget(role, name, 1),
     statefulSet(role, {
       name,
@@ -75,7 +75,7 @@ export function controllerAddresses(controller: Controller): string[] {
   return podAddresses(metadata, { name, serviceName: name, replicas, port: CONTROLLER_PORT });
 }
 
-/** The name of the StatefulSet, which is also the name of the pods without their ordinals. */
+/** The name of the StatefulSet. Each pod has this name plus its ordinal. */
 export function controllerName({ metadata }: Controller): string {
   return `${metadata.name}-controller`;
 }

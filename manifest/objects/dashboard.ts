@@ -1,6 +1,7 @@
 /**
- * The Kubernetes objects of `dashboard` in a RocketMQCluster. There is one pod, because sessions are in
- * its memory. The old pod stays until the new one is ready, so a wrong change stops nothing. Pure.
+ * The Kubernetes objects for `dashboard` in a RocketMQCluster. There is only one pod, because sessions
+ * are kept in memory. The old pod stays until the new pod is ready, so a bad change causes no outage.
+ * Pure.
  */
 import { gzipSync } from 'node:zlib';
 import type { DashboardSpec } from '../fields/dashboard.ts';
@@ -31,7 +32,7 @@ export interface Dashboard {
   readonly version: string;
   /** The repository of the dashboard's image, if the manifest names no image. */
   readonly images?: string;
-  /** A version whose image is known to take a hash for the admin's password. */
+  /** A version whose image is known to accept a hash of the admin password. */
   readonly hashingVersion?: string;
 }
 
@@ -42,7 +43,9 @@ export type ManagedTables = Readonly<
 
 export const NOTHING_MANAGED: ManagedTables = { topics: {}, groups: {}, users: {} };
 
-/** The ConfigMap `<cluster>-dashboard` is the one for Grafana. */
+/**
+ * The names of the objects. The ConfigMaps have a suffix, because Grafana's is `<cluster>-dashboard`.
+ */
 export function dashboardNames({ name }: Pick<Metadata, 'name'>) {
   return {
     /** The name of the Deployment, the Service, the Ingress and the ServiceAccount. */
@@ -57,7 +60,7 @@ export function dashboardMetadata(dashboard: Dashboard, name: string) {
   return metadataOf(ownerOf(dashboard), name);
 }
 
-/** Without a login, the process must be given a loopback address. */
+/** If `hasLogin` is false, the caller must bind the process to a loopback address. */
 export function dashboardObjects(
   dashboard: Dashboard,
   {
@@ -100,10 +103,10 @@ export function dashboardObjects(
   ];
 }
 
-/** Smaller lists stay JSON, which people can read. */
+/** Lists up to this size stay uncompressed JSON, so that people can read them. */
 const PLAIN_BYTES_MAX = 64 * 1024;
 
-/** The file that lists what the dashboard must not change: JSON, or its gzip in base64. */
+/** The ConfigMap that lists what the dashboard must not change, as JSON or as gzip in base64. */
 export function managedMap(dashboard: Dashboard, tables: ManagedTables): ConfigMap {
   const { metadata } = dashboard.cluster;
   const json = JSON.stringify({ cluster: `${metadata.namespace}/${metadata.name}`, ...tables });
@@ -192,7 +195,7 @@ function podOf(dashboard: Dashboard, hasLogin: boolean): PodOptions {
   };
 }
 
-/** Node gives its heap about half of the limit, and 10,000 topics need up to 200 MiB. */
+/** Sets the default memory. Node's heap gets about half the limit; 10,000 topics need up to 200 MiB. */
 function withMemory(resources: PodOptions['resources']): PodOptions['resources'] {
   const { limits, requests } = resources as Readonly<Record<string, object | undefined>>;
   if ('memory' in { ...limits, ...requests }) return resources;

@@ -32,7 +32,7 @@ export function dnsNamesOf(
   return [...new Set(all)];
 }
 
-/** The servers of each site expect their own name, also when they call the other site. */
+/** The server names of both sites. A server expects its own site's name even from the other site. */
 export function serverNamesOf({
   metadata,
   spec,

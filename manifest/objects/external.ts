@@ -9,7 +9,7 @@ import { NAME_SERVER_PORT } from './name-server.ts';
 
 /** What one Service leads to: the name servers, or a broker group. */
 export interface ExternalTarget {
-  /** What `{name}` stands for. */
+  /** The value of the placeholder `{name}`. */
   readonly name: string;
   readonly selector: Labels;
   /** The port of a load balancer, unless the spec names one. */
@@ -26,7 +26,9 @@ export function externalNameServers(cluster: Metadata): ExternalTarget {
   };
 }
 
-/** With elections, every broker leads to the master. Without them, there is only one broker. */
+/**
+ * Selects all brokers of the group. With elections, each forwards to the master; without, there is one.
+ */
 export function externalGroup(set: string, group: string, hasElections: boolean): ExternalTarget {
   return {
     name: group,

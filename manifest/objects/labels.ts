@@ -21,7 +21,7 @@ export interface Owner {
   readonly version: string;
   /** The broker group, if the object belongs to one. */
   readonly group?: string;
-  /** Name of the cluster for clients, for data of brokers. */
+  /** The cluster name that clients use. Set only for the data of brokers. */
   readonly clusterName?: string;
 }
 
@@ -70,7 +70,7 @@ export function selectorText(selector: Labels): string {
     .join(',');
 }
 
-/** For an object that belongs to a whole cluster, not to one of its components. */
+/** The metadata of an object that belongs to a whole cluster, not to one of its components. */
 export function clusterMetadata(cluster: Pick<Metadata, 'name' | 'namespace'>, name: string) {
   const own = { [labels.managedBy.name]: MANAGED_BY, [labels.partOf.name]: 'gantry' };
   return { name, namespace: cluster.namespace, labels: { ...own, [CLUSTER_LABEL]: cluster.name } };

@@ -12,7 +12,7 @@ import { clusterMetadata } from './labels.ts';
 import { NAME_SERVER_PORT } from './name-server.ts';
 import { MANAGEMENT_PORT } from './pod-template.ts';
 
-/** Java clients with `vipChannelEnabled` call a broker two ports lower. */
+/** Includes `BROKER_PORT - 2`, which Java clients call if they have `vipChannelEnabled`. */
 const CLIENT_PORTS = [NAME_SERVER_PORT, BROKER_PORT, BROKER_PORT - 2, GROUP_PORT];
 
 const NAMESPACE_LABEL = 'kubernetes.io/metadata.name';
@@ -72,13 +72,13 @@ export function networkPolicy(
   };
 }
 
-/** The namespace of a second site in this Kubernetes, whose brokers, proxies and clients call us. */
+/** The namespace of a second site in the same Kubernetes cluster. Its pods connect to this site. */
 function otherSiteOf({ spec }: RocketMQCluster): string[] {
   const { host, namespace } = spec.site?.other ?? {};
   return host === undefined && namespace !== undefined ? [namespace] : [];
 }
 
-/** The namespace of an Ingress controller or Gateway is not known, and the dashboard has a login. */
+/** A published dashboard is open to all: it has a login, and the Ingress's namespace is unknown. */
 function allowDashboard({ spec }: RocketMQCluster, clients: readonly object[]): object[] {
   if (spec.dashboard === undefined) return [];
   const { ingress, route, publicUrl, service } = spec.dashboard;
@@ -87,7 +87,7 @@ function allowDashboard({ spec }: RocketMQCluster, clients: readonly object[]): 
   return allow([DASHBOARD_PORT], spec.networkPolicy?.dashboard ?? usual);
 }
 
-/** Kubernetes reads an empty list as all peers or all ports. */
+/** Returns no rule for an empty list, which Kubernetes would read as all peers or all ports. */
 function allow(ports: readonly number[], from: readonly object[] | undefined): object[] {
   if (ports.length === 0 || from?.length === 0) return [];
   return [{ ...(from && { from }), ports: ports.map((port) => ({ protocol: 'TCP', port })) }];

@@ -41,9 +41,9 @@ type Requests = Readonly<Record<string, string>>;
 export interface PodRole {
   readonly owner: Owner;
   readonly spec: PodOwnerSpec;
-  /** `broker.conf`, in the ConfigMap `configMap`. */
+  /** The role's configuration file, such as `broker.conf`, and the ConfigMap that holds it. */
   readonly file: { readonly name: string; readonly configMap: string };
-  /** Hash of all settings that are read only at the start: pods with another hash are outdated. */
+  /** Hash of the settings that are read only at startup. Pods with another hash are outdated. */
   readonly restartHash: string;
   readonly listenPort: number;
   /** The name of `listenPort`; `remoting` by default. */
@@ -65,7 +65,6 @@ export interface Role extends PodRole {
   readonly spec: PodOwnerSpec & { readonly storage: StorageSpec };
 }
 
-/** The image from the spec, or the default image of the version. */
 function imageOf({ image, version }: ImageSpec, ownVersion: string): string {
   return image ?? `gantry:${version ?? ownVersion}`;
 }
@@ -120,7 +119,7 @@ function podSpec(role: PodRole): PodSpec {
   };
 }
 
-/** Without `fsGroup`, most volumes belong to root. A field that is null is left out. */
+/** Sets `fsGroup`, because most volumes otherwise belong to root. A field set to null is omitted. */
 function securityContextOf({ securityContext }: PodOptions): object {
   const fields: Readonly<Record<string, unknown>> = {
     runAsNonRoot: true,
@@ -181,7 +180,7 @@ function container(role: PodRole): Container {
   };
 }
 
-/** A pod without requests gets almost no CPU on a busy node, and is the first to be evicted. */
+/** Default requests. A pod without any gets almost no CPU on a busy node, and is evicted first. */
 const REQUESTS: Readonly<Record<Component, Requests>> = {
   nameserver: { cpu: '50m', memory: '128Mi' },
   controller: { cpu: '100m', memory: '128Mi' },
@@ -190,7 +189,7 @@ const REQUESTS: Readonly<Record<Component, Requests>> = {
   dashboard: { cpu: '50m' },
 };
 
-/** Kubernetes takes a limit as the request, so a resource with a limit gets no default. */
+/** Adds default requests, except for resources with a limit: Kubernetes uses that as the request. */
 function withRequests(resources: PodOptions['resources'], defaults: Requests) {
   const { limits, requests } = resources as Readonly<Record<string, object | undefined>>;
   const given = { ...limits, ...requests };
@@ -217,8 +216,8 @@ function volumesOf({ spec, file }: PodRole): PodSpec['volumes'] {
 }
 
 /**
- * The claim templates of the pods; empty for ephemeral storage. A claim names the owner of its data
- * from the start, because it outlives its component, and a new component of that name may find it.
+ * The claim templates of the pods; empty for ephemeral storage. Each claim names the owner of its data
+ * from the start, because a claim outlives its component and a new component may find it.
  */
 export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplate[] {
   if (storage.ephemeral !== undefined) return [];
@@ -239,7 +238,7 @@ export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplat
   ];
 }
 
-/** Fields that are neither undefined nor empty. */
+/** Returns only the fields that are neither undefined nor empty. */
 function withoutEmpty(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const entries = Object.entries(fields).filter(([, value]) => {
     if (Array.isArray(value)) return value.length > 0;

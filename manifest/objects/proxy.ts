@@ -72,8 +72,8 @@ export function proxyName({ metadata }: Proxy): string {
 }
 
 /**
- * Nodes and load balancers need some time to learn that a pod stops. They get a sixth of the grace
- * period. Node does the waiting: the image has no `sleep`, and Kubernetes 1.29 has no sleep action.
+ * Delays a pod's stop by a sixth of the grace period, so that nodes and load balancers can notice. The
+ * delay runs in Node.js, because the image has no `sleep` and Kubernetes 1.29 has no sleep action.
  */
 function pauseBeforeStop(graceSeconds: number): Container['lifecycle'] {
   const pauseMs = Math.round((graceSeconds * 1000) / 6);
@@ -87,7 +87,7 @@ function listenerService(proxy: Proxy, owner: Owner, listener: Listener): Servic
     name: listener,
     port,
     targetPort: listener,
-    // Not every Gateway chooses HTTP/2 by itself.
+    // Ask for HTTP/2 explicitly, because not every Gateway chooses it by itself.
     ...(getsCalls && { appProtocol: 'kubernetes.io/h2c' }),
     ...(nodePort !== undefined && { nodePort }),
   });

@@ -13,7 +13,7 @@ export interface Spreading {
   readonly required: readonly Term[];
 }
 
-/** For proxies, which must run even where they cannot be spread. */
+/** Spreading that is only preferred, because proxies must run even if they cannot be spread. */
 export const APART: SpreadSpec = { zone: 'Preferred', host: 'Preferred' };
 
 export const ZONE_LABEL = 'topology.kubernetes.io/zone';
@@ -26,9 +26,9 @@ interface Selectors {
 }
 
 /**
- * The scheduler adds up scores, so a constraint alone can lose against a node with more free memory. An
- * additional anti-affinity prevents that. Other groups of the set have a low weight: they only decide
- * between nodes that are equally good for the group.
+ * Adds an anti-affinity to each spread constraint, because the scheduler adds up scores, and a node
+ * with more free memory could outweigh the constraint alone. The set's other groups have a low weight,
+ * so they only break ties between nodes.
  */
 export function spreadingOf({ zone, host }: SpreadSpec, { group, set }: Selectors): Spreading {
   const wanted = [
@@ -39,7 +39,7 @@ export function spreadingOf({ zone, host }: SpreadSpec, { group, set }: Selector
     constraints: wanted.map(({ topologyKey, strength }) => ({
       maxSkew: 1,
       whenUnsatisfiable: strength === 'Required' ? 'DoNotSchedule' : 'ScheduleAnyway',
-      // Otherwise a node that the pods do not tolerate would count as free, and pods would wait for it.
+      // Ignore nodes whose taints the pods do not tolerate. Otherwise pods would wait for those nodes.
       ...(strength === 'Required' && { nodeTaintsPolicy: 'Honor' }),
       ...term(topologyKey, group),
     })),

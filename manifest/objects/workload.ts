@@ -17,13 +17,13 @@ import type {
 import { labelsOf, type Owner, selectorOf } from './labels.ts';
 import { claimTemplates, type PodRole, podTemplate, type Role } from './pod-template.ts';
 
-/** What differs over time for name servers and controllers. */
+/** The values that change over time for name servers and controllers. */
 export interface ServerShape {
   /** The content of the configuration file; by default from the spec. */
   readonly properties?: Properties;
   /** The templates of an existing StatefulSet, which cannot be changed. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
-  /** Tells which keys need a restart; by default all. */
+  /** Says which keys take effect only after a restart; by default all keys. */
   readonly keys?: Pick<KeyTable, 'isLive'>;
 }
 
@@ -50,7 +50,7 @@ export function configMap({ owner, file }: PodRole, properties: Properties): Con
   };
 }
 
-/** Gives each pod a host name, even before the pod is ready. */
+/** A Service that gives each pod a host name, even before the pod is ready. */
 export function headlessService({ owner, listenPort }: Role, name: string): Service {
   return {
     apiVersion: 'v1',
@@ -67,7 +67,7 @@ export function headlessService({ owner, listenPort }: Role, name: string): Serv
   };
 }
 
-/** Leads clients to any ready pod. */
+/** A Service that leads clients to any ready pod. */
 export function clientService(
   owner: Owner,
   name: string,
@@ -80,7 +80,8 @@ export function clientService(
     metadata: { ...metadataOf(owner, name), annotations },
     spec: {
       type,
-      // Cloud providers may replace a load balancer when its IP families change.
+      // Only for ClusterIP, because cloud providers may replace a load balancer if its IP families
+      // change.
       ...(type === 'ClusterIP' && { ipFamilyPolicy: 'PreferDualStack' }),
       selector: selectorOf(owner),
       ports: [port],
@@ -146,7 +147,7 @@ export function statefulSet(role: Role, shape: SetShape): StatefulSet {
   };
 }
 
-/** A new pod is ready before an old one stops. */
+/** A Deployment that makes a new pod ready before it stops an old pod. */
 export function deployment(role: PodRole, name: string, replicas: number): Deployment {
   const template = podTemplate(role);
   return {

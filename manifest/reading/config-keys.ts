@@ -34,8 +34,8 @@ export function settingsProblems(manifest: unknown, keyChecks: KeyChecks): Probl
   return configsOf(manifest).flatMap(({ role, path, config }) => {
     const refused = [...keyChecks[role].refusals(config)];
     return refused.flatMap(([key, message]) => {
-      // Problems that concern several keys need the other fields, and reserved keys have their own
-      // rule.
+      // Skip problems that involve several keys, because they depend on the other fields. Skip reserved
+      // keys, because they have their own rule.
       if (key === '' || Object.hasOwn(RESERVED[role], key)) return [];
       const field = meantField(key, message, RESERVED[role]);
       return [{ path: `${path}.${key}`, message: field ?? message, atKey: true }];
@@ -43,7 +43,7 @@ export function settingsProblems(manifest: unknown, keyChecks: KeyChecks): Probl
   });
 }
 
-/** The advice for a misspelt key that has a field in the spec. */
+/** If a misspelt key resembles a reserved key, returns the advice to use the spec's field. */
 function meantField(key: string, message: string, reserved: ReservedKeys): string | undefined {
   const meant = findNearest(key, Object.keys(reserved));
   if (meant === undefined || !message.includes(`"${meant}"`)) return undefined;

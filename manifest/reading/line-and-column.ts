@@ -31,7 +31,7 @@ export function placeOf(
     const next = memberOf(node, step);
     if (next === undefined) break;
     node = next.value;
-    // For readers, a block begins on the line of its key.
+    // For a map or list, point to its key, because that is where a person sees the block begin.
     const valueStart = isMap(node) || isSeq(node) ? undefined : startOf(node);
     offset = (atKey ? undefined : valueStart) ?? next.keyStart ?? startOf(node) ?? offset;
   }

@@ -1,7 +1,7 @@
 /** All problems of a manifest file, each with its position. */
 
 export interface ManifestProblem {
-  /** `cluster.yaml:12:7` */
+  /** The position, such as `cluster.yaml:12:7`. */
   readonly place: string;
   /** `spec.brokerSets[0].replicas`; empty for the file or document as a whole. */
   readonly path: string;

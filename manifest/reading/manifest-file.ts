@@ -32,7 +32,7 @@ export interface Components {
 export interface Reading {
   readonly file: string;
   readonly name?: string | undefined;
-  /** The options of the roles, to check `config`; unchecked by default. */
+  /** The options of the roles, used to check `config`. If absent, `config` is not checked. */
   readonly keyChecks?: KeyChecks | undefined;
 }
 
@@ -79,7 +79,7 @@ function readWritten(
     return { line, column: col, path: '', message };
   });
   if (syntax.length > 0) return { ...NONE, problems: syntax };
-  // By position and message: a problem in an inherited field is reported once.
+  // Keyed by position and message, so that a problem in an inherited field is reported once.
   const problems = new Map<string, Found>();
   const report: Report = ({ path, message, atKey = false }) => {
     const place = placeOf(document, lines, path, atKey);
@@ -124,7 +124,7 @@ function readDocument(value: unknown, report: Report): Opened {
   }
 }
 
-/** The manifest, if it is valid; otherwise its problems are reported. */
+/** Returns the manifest if it is valid, and reports its problems otherwise. */
 function readAs<Name extends KindName>(
   kind: Name,
   value: unknown,

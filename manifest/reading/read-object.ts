@@ -32,8 +32,8 @@ export interface Unusable {
 type Answer<Name extends KindName> = { readonly manifest: Manifests[Name] } | Unusable;
 
 /**
- * Results by object. Caches return the same object until it changes, and it must not be modified;
- * each reconcile of a broker set also reads its name server.
+ * Caches the result for each object, because every reconcile of a broker set also reads its name
+ * server. This works because the caches return the same immutable object until it changes.
  */
 const answers = new WeakMap<object, Answer<KindName>>();
 
@@ -42,7 +42,7 @@ const answers = new WeakMap<object, Answer<KindName>>();
  * ignored.
  */
 export function readObject<Name extends KindName>(kind: Name, raw: unknown): Answer<Name> {
-  // Results are kept only for the kind that the object has.
+  // Use a cached result only if the object is read as its own kind.
   const known = isBlock(raw) && raw['kind'] === kind ? answers.get(raw) : undefined;
   if (known !== undefined) return known as Answer<Name>;
   const read = isTooDeep(raw) ? { problems: [TOO_DEEP] } : readKind(kind, written(raw), 'operator');
@@ -80,7 +80,7 @@ export function readKind<Name extends KindName>(
 
 /** Problems of the components, each with its path in the RocketMQCluster. */
 function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[] {
-  // This field is derived from fields that are already refused on the cluster.
+  // Do not report a field that is derived from fields that the cluster's check already refuses.
   const derived = runner !== 'operator' && issuerNames(cluster).length > 0 && ISSUER_KEYS.path;
   return childrenOf(cluster).flatMap(({ kind, manifest, placeOf }) => {
     const read = readKind(kind, manifest, runner);
@@ -95,7 +95,7 @@ function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[]
   });
 }
 
-/** Only the fields that people write. */
+/** Keeps only the fields that people write, and drops those that the API server sets. */
 function written(raw: unknown): unknown {
   if (!isBlock(raw)) return raw;
   const { status: _status, metadata, ...rest } = raw;

@@ -20,7 +20,7 @@ export function backupProperties({ backup }: BackupSpecs, id: string): Propertie
   });
 }
 
-/** The options of the group with this index, until its first broker has started. */
+/** The restore options of the group with this index. They apply until its first broker has started. */
 export function restoreProperties(spec: BrokerSetSpec, index: number): Properties {
   const { restore, retire } = spec;
   if (restore === undefined) return {};
@@ -39,7 +39,7 @@ export function isRestoring(properties: Properties): boolean {
   return properties['restoreEndpoint'] !== undefined;
 }
 
-/** These options matter only for one start, so their removal restarts no broker. */
+/** Drops the restore options. They matter for only one start, so removing them restarts no broker. */
 export function withoutRestore(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).filter(([key]) => !RESTORE_KEY.test(key)));
 }

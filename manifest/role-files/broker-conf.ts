@@ -23,9 +23,9 @@ interface GroupFacts {
 }
 
 export const BROKER_PORT = 10_911;
-/** Every broker of a group takes clients of the master on this port. */
+/** On this port, every broker of a group accepts clients that want the master. */
 export const GROUP_PORT = 10_913;
-/** Time for the operator to notice an election, and for all nodes to learn of the Service's change. */
+/** Time for the operator to notice an election, and for the Service's change to reach all nodes. */
 const RECONNECT_MS = 20_000;
 
 /** The brokers of a DLedger group elect their master through this port. */
@@ -36,7 +36,7 @@ export function masterServiceName(group: string): string {
   return `${group}-master`;
 }
 
-/** `config` has no rendered keys, because a rule refuses them. */
+/** `config` cannot conflict with the rendered keys, because a rule forbids those keys in `config`. */
 export function brokerProperties(
   brokerSet: BrokerSet,
   { group, nameServers, controllers = [], heartbeatMs, zones, access = 'Open' }: GroupFacts,
@@ -96,7 +96,7 @@ function siteOf(
   };
 }
 
-/** An open broker with only an initial user tells passwords to anybody (ADR 47). */
+/** Whether the broker has only an initial user, and so would show passwords to anybody (ADR 47). */
 function wouldTellPasswords({ auth, config, pod }: BrokerSetSpec): boolean {
   const has = (key: string): boolean =>
     Boolean(config[key]?.trim()) ||
@@ -130,7 +130,7 @@ function dledgerOf({ metadata, spec }: BrokerSet, group: string): Record<string,
     dLegerPeers: peers.join(';'),
     // The file must be valid by itself. Each pod gets its own id as an argument.
     dLegerSelfId: peerId(0),
-    // For information only: the operator reads from this key how many brokers a send needs.
+    // Informational only: the operator reads this key to learn how many brokers a send needs.
     minInSyncReplicas: String(inSyncReplicas(spec)),
   };
 }
@@ -141,7 +141,7 @@ function zonesOf({ readFrom }: BrokerSetSpec, zones: GroupFacts['zones'] = []) {
     : {};
 }
 
-/** The defaults of brokers. */
+/** The brokers' default heartbeat settings. */
 const HEARTBEAT = { timeoutMs: 1200, intervalMs: 250 };
 
 /** Brokers tell their controllers how long to wait, and send at least four heartbeats in that time. */
@@ -156,10 +156,10 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
   };
 }
 
-/** An address by name is of no use to clients that cannot resolve names. */
+/** Sets no group address in the mode `PodIP`, because its clients may be unable to resolve names. */
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
-  // Brokers of 0.1 refuse to start with `groupReconnectMillis`.
+  // Brokers of version 0.1 refuse to start if `groupReconnectMillis` is set.
   const isOld = /(?:^|:)0\.1\./.test(spec.version ?? spec.image ?? '');
   const reconnects = spec.advertise.target === 'Master' && !isOld;
   return {

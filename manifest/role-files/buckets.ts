@@ -3,10 +3,10 @@ import { AUDIENCES, BUCKET_FIELDS, type BucketField, type S3Spec } from '../fiel
 import type { BrokerSetSpec } from '../kinds/broker-set.ts';
 import type { Properties } from './key-table.ts';
 
-/** A broker restores before it answers probes. */
+/** The startup time allowed for a restore, because a broker answers probes only after restoring. */
 const RESTORE_SECONDS_MAX = 24 * 3600;
 
-/** The first word in the names of the options and volumes. */
+/** For each use of a bucket, the prefix of its option names and volume names. */
 const USES = { backup: 'backup', restore: 'restore', tiering: 'tier' } as const;
 
 type Use = (typeof USES)[BucketField];
@@ -41,7 +41,7 @@ function secretVolumes(use: Use, s3: S3Spec) {
   }));
 }
 
-/** The kubelet renews the token. */
+/** The volume with a service account token, which the kubelet renews. */
 function tokenVolumes(use: Use, s3: S3Spec) {
   const kind = s3.webIdentity === undefined ? 'podIdentity' : 'webIdentity';
   const identity = s3[kind];

@@ -22,7 +22,7 @@ export function controllerProperties(
   };
 }
 
-/** The id of a controller in its quorum. RocketMQ allows no dash in it, so it is not the pod's name. */
+/** The id of a controller in its quorum. It is not the pod's name, because RocketMQ allows no dash. */
 export function peerId(ordinal: number | string): string {
   return `n${ordinal}`;
 }

@@ -11,7 +11,7 @@ import {
   type SecuritySpec,
 } from './security.ts';
 
-/** Where the container has its own files, by the names of their volumes. */
+/** The folders at which the dashboard's volumes are mounted, by volume name. */
 export const DASHBOARD_FOLDERS = {
   managed: '/etc/gantry-managed',
   login: '/etc/gantry-login',
@@ -21,7 +21,7 @@ export const DASHBOARD_FOLDERS = {
 
 export const MANAGED_FILE = 'managed';
 
-/** The dashboard calls the servers as their first administrator. */
+/** The dashboard calls the servers as the cluster's initial administrator. */
 export function callerSecurity({ metadata, spec }: RocketMQCluster): SecuritySpec {
   const { tlsSecret: secretName, serverName, adminSecret } = securityNames(metadata);
   const { mode = 'Disabled' } = spec.tls ?? {};
@@ -52,7 +52,7 @@ export function dashboardProperties(
   };
 }
 
-/** Only a dashboard with a login may listen on all addresses. */
+/** The login options. They include the bind address: only a dashboard with a login may listen on all. */
 export function loginProperties(spec: DashboardSpec): Properties {
   const { accountsSecretName, oidc } = spec;
   const { login, accounts, oidc: ofOidc } = DASHBOARD_FOLDERS;

@@ -10,25 +10,22 @@ import { ConfigError, type Host, loadConfig, type Options, type Schema } from '.
 export type Properties = Readonly<Record<string, string>>;
 
 export interface KeyTable {
-  /** Whether a change of `key` takes effect in a running process, or only after a restart. */
+  /** Whether a change of `key` takes effect in a running process, without a restart. */
   isLive(key: string): boolean;
   /**
-   * Why the role would not start with `properties`, by key; `''` for problems of several keys
-   * together.
+   * Why the role would not start with `properties`, by key. The key `''` means a combination of keys.
    */
   refusals(properties: Properties): ReadonlyMap<string, string>;
-  /** Valid `properties` that do not take effect as written, and why. */
+  /** Warnings about valid `properties` that do not take effect as written. */
   remarks(properties: Properties): readonly string[];
   /** Each live key with the value it has in a process that starts with `properties`. */
   liveSettings(properties: Properties): Properties;
 }
 
-/**
- * Only options that are read at the start have defaults from the machine, so any host will do here.
- */
+/** A dummy host. Only startup options have defaults that depend on the machine, so any host works. */
 const NO_HOST: Host = { name: 'pod', address: '127.0.0.1', homeFolder: '/', environment: {} };
 
-/** These keys have no effect, so their conflict with other keys must not hold back the whole file. */
+/** Matches errors about keys that have no effect. These errors must not block the whole file. */
 const OLD_ACL = /^(?:aclEnable|enableACL)(?= is )/;
 
 export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {

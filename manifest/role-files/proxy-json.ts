@@ -23,7 +23,7 @@ export function proxyProperties(proxy: Proxy, nameServers: readonly string[]): P
   };
 }
 
-/** Routes name the Service, so that they stay valid when a pod is replaced. */
+/** Advertises the Service's address in routes, so that routes stay valid when a pod is replaced. */
 function remotingAccess(proxy: Proxy): Properties {
   const { enabled, advertised } = proxy.spec.listeners.remoting;
   const address = advertised ?? (enabled ? proxyAddress(proxy, 'remoting') : undefined);

@@ -17,13 +17,13 @@ export function formatRoleFile(properties: Properties, name = ''): string {
   return formatProperties(entries);
 }
 
-/** Inverts `formatRoleFile`; lines without a property are ignored. */
+/** Parses the output of `formatRoleFile`. Lines without a property are ignored. */
 export function parseRoleFile(text: string, name = ''): Properties {
   if (name.endsWith('.json')) return parseJsonFile(text);
   return Object.fromEntries(parseProperties(text).entries.map(({ key, value }) => [key, value]));
 }
 
-/** A person may have edited the ConfigMap, so the text can be anything. */
+/** Tolerates any text, because a person may have edited the ConfigMap. */
 function parseJsonFile(text: string): Properties {
   try {
     const entries = Object.entries<unknown>({ ...(JSON.parse(text) as object) });
@@ -36,7 +36,7 @@ function parseJsonFile(text: string): Properties {
   }
 }
 
-/** A hash that changes only when `properties` need a restart to take effect. */
+/** A hash of the `properties` that take effect only after a restart. */
 export function restartHash(properties: Properties, keys: Pick<KeyTable, 'isLive'>): string {
   const atStart = Object.entries(properties).filter(([key]) => !keys.isLive(key));
   return hashText(formatRoleFile(Object.fromEntries(atStart)));

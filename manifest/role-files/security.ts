@@ -14,7 +14,7 @@ export interface SecuritySpec {
   readonly config?: Properties;
 }
 
-/** Where a container has its Secrets, by the names of their volumes. */
+/** The folders at which Secrets are mounted, by volume name. */
 export const SECRET_FOLDERS = {
   tls: '/etc/gantry-tls',
   'broker-tls': '/etc/gantry-broker-tls',
@@ -53,7 +53,7 @@ export function secretsOf({
   return all.filter((one): one is [SecretVolume, string] => one[1] !== undefined);
 }
 
-/** How servers with this spec call each other; undefined: without TLS. */
+/** The TLS settings for calls between servers with this spec; undefined if they use no TLS. */
 export function callTlsOf({ tls }: Pick<SecuritySpec, 'tls'>): BrokerTlsSpec | undefined {
   const { mode, issuer, serverName } = tls;
   const { secretName } = issuer;
@@ -61,7 +61,7 @@ export function callTlsOf({ tls }: Pick<SecuritySpec, 'tls'>): BrokerTlsSpec | u
   return { mode, secretName, serverName };
 }
 
-/** For name servers, controllers and brokers. */
+/** The `tls` and `auth` options of name servers, controllers and brokers. */
 export function securityProperties(spec: SecuritySpec): Properties {
   const calls = callTlsOf(spec);
   return {
@@ -89,7 +89,7 @@ export function listenerProperties({ mode, clientAuth, clientCaSecretName }: Tls
   };
 }
 
-/** A server always has a certificate to show, so that other servers may begin to ask for one. */
+/** Always configures a client certificate, so that other servers can start to require one. */
 export function callProperties({ mode, serverName }: BrokerTlsSpec, folder: string): Properties {
   return {
     useTLS: 'true',
@@ -102,7 +102,7 @@ export function callProperties({ mode, serverName }: BrokerTlsSpec, folder: stri
   };
 }
 
-/** The mode in `config` wins, for a Prometheus that cannot use TLS. */
+/** `managementTlsMode` in `config` takes precedence, in case Prometheus cannot use TLS. */
 export function managementProperties(
   { config }: SecuritySpec,
   { mode }: BrokerTlsSpec,
@@ -116,8 +116,8 @@ export function managementProperties(
 }
 
 /**
- * `logOnly` also counts without `enabled`: it is a live option, and pods that still check requests
- * would otherwise begin to refuse those of their replaced peers.
+ * Renders `logOnly` even if `enabled` is false. It takes effect without a restart, so pods that still
+ * check requests would otherwise start to refuse their already replaced peers.
  */
 export function authProperties(auth: AuthSpec): Properties {
   const { enabled, logOnly, adminSecretName, issuersSecretName } = auth;

@@ -17,7 +17,7 @@ export function metricProperties(telemetry: TelemetrySpec | undefined): Properti
   };
 }
 
-/** For brokers and proxies, which also have spans. */
+/** The telemetry options of brokers and proxies, which also export trace spans. */
 export function telemetryProperties(telemetry: TelemetrySpec | undefined): Properties {
   if (telemetry === undefined) return {};
   const { endpoint, tracePercent = 100, clientMetrics = false } = telemetry;

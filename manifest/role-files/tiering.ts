@@ -12,7 +12,7 @@ export interface GroupTier {
   readonly id: string;
   /** Whether the group's messages in the bucket are deleted, whatever the spec says. */
   readonly isDiscarded: boolean;
-  /** Whether all brokers of the group run with tiered storage. Only then do the volumes keep less. */
+  /** Whether all brokers of the group run with tiering. Only then is local retention shortened. */
   readonly isRunning: boolean;
 }
 

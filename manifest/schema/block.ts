@@ -1,9 +1,9 @@
 /**
  * Schemas for a block of fields, in which unknown fields are refused.
  *
- * `block` fills in defaults, so its type has every field with a default. `template` is the same
- * block without defaults and required fields: a RocketMQCluster keeps only what its user wrote,
- * because only those fields may belong to it on its components.
+ * `block` fills in defaults, so its type has every field with a default. `template` is the same block
+ * without defaults and required fields. A RocketMQCluster uses templates, because it may own only those
+ * fields of its components that the user wrote.
  */
 import Type, {
   type Static,

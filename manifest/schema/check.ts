@@ -13,7 +13,6 @@ Settings.Set({ maxErrors: 1000 });
 
 type Detail = ReturnType<typeof Value.Errors>[number];
 
-/** A copy of `manifest` with its defaults. */
 export function withDefaults(schema: TSchema, manifest: unknown): unknown {
   return Value.Default(schema, structuredClone(manifest));
 }
@@ -28,7 +27,7 @@ function problemsOf(detail: Detail, root: TSchema, manifest: unknown): Problem[]
   const path = formatPath(steps);
   const schema = at(root, stepsOf(detail.schemaPath.slice(1))) ?? {};
   if (detail.keyword === 'additionalProperties') {
-    // If unknown keys are allowed with a certain type, the value has its own error.
+    // If extra keys are allowed but must have a certain type, the value gets its own error.
     if (record(schema)['additionalProperties'] !== false) return [];
     const known = Object.keys(record(record(schema)['properties']));
     return detail.params.additionalProperties.map((name) => unknown(steps, name, known));
@@ -48,7 +47,7 @@ function problemsOf(detail: Detail, root: TSchema, manifest: unknown): Problem[]
       atKey: true,
     }));
   }
-  // Repeats errors that the keywords above report in detail.
+  // These errors only repeat what the keywords above report in detail.
   if (detail.keyword === 'boolean') return [];
   // This error is about a refused key, which was reported above by its name.
   if (detail.schemaPath.endsWith('/propertyNames')) return [];
@@ -115,7 +114,7 @@ function show(value: unknown): string {
   return JSON.stringify(value);
 }
 
-/** The steps of a JSON pointer. */
+/** Splits a JSON pointer into its segments. */
 function stepsOf(pointer: string): string[] {
   return pointer
     .split('/')
@@ -123,7 +122,7 @@ function stepsOf(pointer: string): string[] {
     .map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
 }
 
-/** `spec.brokerSets[0].replicas` */
+/** Formats a path such as `spec.brokerSets[0].replicas`. */
 export function formatPath(steps: readonly string[]): string {
   return steps.reduce((path, step) => {
     if (/^\d+$/.test(step)) return `${path}[${step}]`;

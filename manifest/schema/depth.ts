@@ -3,10 +3,10 @@
  * would otherwise run out of stack, which counts as a bug and ends the process.
  */
 
-/** Levels of objects and lists; a pod template, the deepest usual one, has about fifteen. */
+/** Maximum nesting depth. A pod template, the deepest usual object, has about 15 levels. */
 export const LEVELS_MAX = 64;
 
-/** Not recursive itself, because this check protects the recursive functions. */
+/** Uses no recursion, because this check protects the recursive functions from deep input. */
 export function isTooDeep(value: unknown): boolean {
   let level: readonly unknown[] = [value];
   for (let depth = 0; depth <= LEVELS_MAX; depth++) {

@@ -33,7 +33,7 @@ const factors: Readonly<Record<string, bigint>> = {
 
 const FORM = /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,3})|([numkMGTPE]|[KMGTPE]i))?$/;
 const BINARY_MAX = (2n ** 63n - 1n) * UNIT;
-/** A longer text is not a quantity. Neither is one with an exponent of more than three digits. */
+/** Maximum length of a quantity. The exponent is also limited, to three digits. */
 const CHARACTERS_MAX = 256;
 
 /** The value in billionths; undefined if it is no quantity. */

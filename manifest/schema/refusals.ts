@@ -38,8 +38,8 @@ export function brokenTransitions<Spec>(
 }
 
 /**
- * The fields of `manifest` (with defaults) that `runner` has not implemented yet. Each problem is
- * at the innermost field that differs from its default, so that an error shows the line to change.
+ * The fields of `manifest` (with defaults) that `runner` has not implemented yet. Each problem points
+ * to the innermost field that differs from its default, so that the error shows the line to change.
  */
 export function unimplementedFields(
   rows: readonly UnimplementedField[],
@@ -62,13 +62,13 @@ export function unimplementedFields(
     });
 }
 
-/** The wording of the refusal, by the only runner that has implemented the field. */
+/** The wording of the refusal, keyed by the runner that has implemented the field. */
 const POSSIBLE = {
   nowhere: 'possible here',
   operator: 'possible with `gantry up`',
 } as const;
 
-/** Differs from every value in a manifest. */
+/** A marker that differs from every value in a manifest. */
 const NOTHING = Symbol('nothing');
 
 function differences(value: unknown, usual: unknown, steps: readonly string[]): string[][] {

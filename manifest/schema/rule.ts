@@ -25,8 +25,8 @@ interface RuleStatus extends WithFloor {
 }
 
 /**
- * The error message. The API server adds the value and needs a fixed text: `stated`, if `message`
- * depends on the manifest.
+ * The error message. If `message` depends on the manifest, `stated` is the fixed text that the API
+ * server needs. The API server adds the value itself.
  */
 type RuleMessage<Parameters extends unknown[]> =
   | { readonly message: string; readonly stated?: never }
@@ -50,7 +50,7 @@ export type TransitionRule<Spec> = Checked &
     readonly holds: (now: Named<Spec>, before: Named<Spec>) => boolean;
   };
 
-/** A rule about changes that only the operator can make, for `gantry up`. */
+/** A rule by which `gantry up` refuses a change that only the operator can make. */
 export interface LocalTransition<Spec> {
   readonly path: string;
   readonly holds: (now: Named<Spec>, before: Named<Spec>) => boolean;
@@ -65,12 +65,12 @@ export type Runner = 'operator' | 'gantry up';
  * that no setting is silently ignored.
  */
 export interface UnimplementedField {
-  /** Its path, such as `spec.replicas`; a block stands for all of its fields. */
+  /** The field's path, such as `spec.replicas`. The path of a block covers all of its fields. */
   readonly path: string;
   readonly reason: string;
   /** What to write instead. */
   readonly remedy: string;
-  /** The values that work already; only the default, if left out. */
+  /** The values that already work. If this is absent, only the default works. */
   readonly works?: readonly unknown[];
   /** The only runner that has implemented the field; absent if no runner has. */
   readonly onlyIn?: 'operator';

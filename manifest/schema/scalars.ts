@@ -9,7 +9,6 @@ interface FieldOptions {
   readonly default?: unknown;
 }
 
-/** A quantity of Kubernetes. */
 export const quantity = (options: FieldOptions = {}) =>
   Type.String({
     pattern: '^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$',
@@ -43,7 +42,6 @@ export const dnsName = (description: string) =>
     description,
   });
 
-/** One of the given words. */
 export const oneOf = <Words extends string[]>(
   words: readonly [...Words],
   options: FieldOptions = {},
@@ -52,9 +50,7 @@ export const oneOf = <Words extends string[]>(
 export const integer = (min: number, max: number, options: FieldOptions = {}) =>
   Type.Integer({ minimum: min, maximum: max, ...options });
 
-/**
- * A map from text to text, such as labels; limited, so that the API server can check all entries.
- */
+/** A string map, such as labels. Its size is limited, so that the API server can check all entries. */
 export const textMap = (options: FieldOptions & { readonly maxProperties?: number } = {}) =>
   Type.Unsafe<Readonly<Record<string, string>>>({
     type: 'object',
@@ -71,7 +67,6 @@ export const anyTextMap = (options: FieldOptions = {}) =>
     ...options,
   });
 
-/** A point in time. */
 export const time = (options: FieldOptions = {}) =>
   Type.String({ format: 'date-time', maxLength: 40, expected: 'a time', ...options });
 
@@ -88,7 +83,7 @@ export const listMap = <Item extends TSchema>(
   });
 
 /**
- * A large type of Kubernetes, passed on unchecked; the API server checks it when the rendered
+ * A large Kubernetes type that is passed on unchecked. The API server checks it when the rendered
  * object is applied.
  */
 export const opaque = (

@@ -19,10 +19,10 @@ import {
 import { followedGroups, groupSiteRole } from './site.ts';
 import { groupTiering, setTiering } from './tiering.ts';
 
-/** Groups of a set, including retired ones. */
+/** Maximum number of groups in a set, including retired groups. */
 const GROUPS_MAX = 128;
 const MEMBERS_MAX = 9;
-/** At this many evictions within an hour, a person has to act. */
+/** If a pod is evicted this many times within an hour, a person has to act. */
 export const EVICTIONS_MAX = 5;
 
 const member = block({
@@ -40,7 +40,7 @@ const member = block({
   zone: text('Zone of that node.'),
 });
 
-/** A step that takes several reconciles; noted here, so that any operator can continue it. */
+/** A step that takes several reconciles. The status records it so that any operator can continue. */
 const operation = block(
   {
     kind: oneOf(['Roll', 'Repair', 'ScaleOut', 'ScaleIn', 'ExpandVolumes', 'Suspend'], {

@@ -1,7 +1,6 @@
 /** Every annotation that the operator reads or writes. Code with another name does not compile. */
 
 interface AnnotationRow {
-  /** The full name of the annotation. */
   readonly name: `gantrymq.io/${string}`;
   /** Who sets the annotation: a person (on our kinds) or the operator (on rendered objects). */
   readonly by: 'person' | 'operator';

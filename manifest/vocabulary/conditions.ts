@@ -1,13 +1,13 @@
 /**
- * Every condition that the operator writes into a status, with all of its reasons. Code with
- * another type or reason does not compile. `Reconciling`, `Stalled` and `UpgradePending` exist only
- * while they are true, as in kstatus, and `BackedUp`, `Restored`, `Tiered` and `StandbyReady` only with their
- * fields; the others always exist, with status Unknown if necessary.
+ * Every condition that the operator writes into a status, with all of its reasons. Code with another
+ * type or reason does not compile. `Reconciling`, `Stalled` and `UpgradePending` exist only while they
+ * are true, as in kstatus. `BackedUp`, `Restored`, `Tiered` and `StandbyReady` exist only if the spec
+ * uses their feature. All others always exist, with status Unknown if necessary.
  */
 
 interface ConditionRow {
   readonly doc: string;
-  /** Whether the facts come from polling servers. Kubernetes reports all other facts at once. */
+  /** Whether the condition comes from polling servers, and so may lag. Kubernetes reports at once. */
   readonly isAsked: boolean;
   readonly reasons: Readonly<Record<string, string>>;
 }
@@ -305,7 +305,7 @@ export type ReasonOf<Type extends ConditionType> = keyof (typeof conditionTypes)
 
 export type StalledReason = ReasonOf<'Stalled'>;
 
-/** A condition from a reconciler: a type with one of its own reasons. */
+/** A condition as a reconciler states it. The reason must belong to the type. */
 export type StatedCondition<Stated extends ConditionType = ConditionType> = {
   readonly [Type in Stated]: {
     readonly type: Type;

@@ -177,8 +177,7 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     stated: 'it cannot change',
   },
   {
-    // The rule applies only if `compacted` is used. If only the attribute is, brokers refuse the
-    // change.
+    // A manifest that uses only the attribute is not checked here. The brokers report any refusal.
     path: 'spec.compacted',
     cel: `(!has(self.compacted) && !has(oldSelf.compacted)) || ${isCompactedInCel('self')} == ${isCompactedInCel('oldSelf')}`,
     holds: ({ spec: now }, { spec: before }) =>

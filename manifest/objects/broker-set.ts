@@ -216,7 +216,7 @@ function advertised({ metadata, spec }: BrokerSet, group: string): string {
   return `$(POD_NAME).${group}.${metadata.namespace}.svc`;
 }
 
-/** Requests memory for the tiering threads, the cache, and the cache's size again for running loads. */
+/** Adds memory for tiering: its threads, and twice the cache size to cover downloads in progress. */
 function tierRequests({ tiering }: BrokerSetSpec): Record<string, string> {
   if (tiering === undefined) return {};
   const cacheMiB = (findBytes(tiering.cacheSize) ?? TIER_CACHE_BYTES) / 2 ** 20;

@@ -1,13 +1,13 @@
 /** Reads the log file of a pod: its last lines, and new lines. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 
-/** Enough for as many lines as a person reads. */
+/** Maximum number of bytes to read from the end of a log. This is enough for a human reader. */
 const TAIL_BYTES_MAX = 1024 * 1024;
 
-/** The last `count` lines before the offset `before`; empty if there is no file. */
+/** The last `count` lines that follow the byte offset `before`; empty if there is no file. */
 export function lastLines(path: string, count: number, before = 0): string[] {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  // The log was truncated because it had grown too long.
+  // If the log was truncated because it had grown too long, read from the start.
   const begin = before > size ? 0 : before;
   if (size === begin || count === 0) return [];
   const from = Math.max(begin, size - TAIL_BYTES_MAX);
@@ -27,7 +27,7 @@ export class LogTail {
 
   newLines(): string[] {
     const size = statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0;
-    // The log was truncated because it had grown too long.
+    // If the log was truncated because it had grown too long, read from the start.
     if (size < this.#position) this.#position = 0;
     if (size === this.#position) return [];
     const added = readFrom(this.#path, this.#position);

@@ -1,7 +1,7 @@
 /**
- * The background process of a local cluster. It locks the cluster's folder, runs the pods and takes
- * requests on a socket. It ends when the cluster goes down, or when its folder is deleted, because
- * then no command could find it any more.
+ * The supervisor: the background process of a local cluster. It locks the cluster's folder, runs the
+ * pods and takes requests on a socket. It exits when the cluster goes down. It also exits when the
+ * folder is deleted, because no command could find the supervisor then.
  */
 import { exitCodes, ownVersion } from '../command/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
@@ -17,7 +17,7 @@ export async function supervise(root: string, cluster: string): Promise<void> {
   const { clock, disk, log } = nodeRuntime({ log: 'json' });
   const folder = new StateFolder(root, cluster);
   folder.make();
-  // One supervisor per cluster. The kernel releases the lock when the process ends.
+  // The lock allows one supervisor per cluster. The kernel releases it when the process ends.
   const lock = await disk.lock(folder.path);
   const ended = await endLeftovers(folder, clock);
   if (ended > 0) log.warn('Ended processes of a supervisor that was killed', { ended });

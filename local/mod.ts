@@ -1,4 +1,6 @@
-/** Many commands load this module, so it leaves out `planning/`, which loads all roles. */
+/**
+ * Does not export `planning/`, because many commands load this module and `planning/` loads all roles.
+ */
 
 export type { Security } from './groups/in-sync.ts';
 export { missingMasters, withGroups } from './groups/masters.ts';

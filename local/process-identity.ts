@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 
 export interface ProcessIdentity {
   readonly pid: number;
-  /** The start time in the system's own format, which is only compared. */
+  /** The start time in the system's own format. It is only compared, never parsed. */
   readonly started: string;
 }
 
@@ -17,7 +17,7 @@ export function isRunning({ pid, started }: ProcessIdentity): boolean {
   return findProcess(pid)?.started === started;
 }
 
-/** Sends a signal and returns true, unless the pid belongs to another process by now. */
+/** Sends a signal and returns true. Returns false if the process has ended or its pid was reused. */
 export function signal(identity: ProcessIdentity, name: NodeJS.Signals): boolean {
   if (!isRunning(identity)) return false;
   try {

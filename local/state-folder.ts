@@ -30,7 +30,7 @@ export interface Desired {
   readonly siteName?: string | undefined;
 }
 
-/** The processes that ran when this was written: to be ended if the supervisor is gone. */
+/** The processes that ran when this record was written. They must be ended if the supervisor dies. */
 export interface Running {
   readonly supervisor: ProcessIdentity;
   readonly pods: Readonly<Record<string, ProcessIdentity & { readonly graceMs: number }>>;
@@ -82,7 +82,9 @@ export class StateFolder {
     return existsSync(join(this.path, 'desired.json'));
   }
 
-  /** Only the owner has access: anyone who can write to the socket can stop the cluster. */
+  /**
+   * Creates the folder for its owner only, because anyone who can use the socket can stop the cluster.
+   */
   make(): void {
     mkdirSync(this.path, { recursive: true, mode: 0o700 });
     mkdirSync(join(this.path, 'logs'), { recursive: true });
@@ -129,8 +131,8 @@ export function clustersOf(root: string): StateFolder[] {
 }
 
 /**
- * The cluster called `name`; without a name, the only running cluster, or else the only cluster. For a
- * command about a pod, only clusters with that pod count, if there are any.
+ * Finds the cluster called `name`. If `name` is undefined, takes the only running cluster, or else the
+ * only cluster. If `pod` is given and some clusters have that pod, only those are considered.
  */
 export function requireCluster(root: string, name: string | undefined, pod?: string): StateFolder {
   const known = clustersOf(root).map(({ cluster }) => cluster);

@@ -1,4 +1,6 @@
-/** Asks the controllers of a local cluster, and the masters of its DLedger groups, who is in sync. */
+/**
+ * Asks a local cluster's controllers, and the masters of its DLedger groups, which brokers are in sync.
+ */
 import type { ClientOptions } from '../../client/mod.ts';
 import type { ClusterStatus } from '../supervisor/messages.ts';
 
@@ -19,7 +21,7 @@ type Replicas = Record<
   readonly { readonly brokerAddress: string; readonly alive?: boolean | undefined }[]
 >;
 
-/** Adds to `status` what the leading controller knows of all brokers, even of stopped brokers. */
+/** Adds the leading controller's in-sync information to `status`, also for stopped brokers. */
 export async function withInSync(
   status: ClusterStatus,
   findInSync: (question: Question) => Promise<InSync>,
@@ -61,7 +63,7 @@ export async function askControllers(
   return byAddress(answers.flat());
 }
 
-/** After a disk is replaced, the broker's former id has the same address, but is not alive. */
+/** Merges replicas by address. After a disk is replaced, a dead former id has the same address. */
 export function byAddress(groups: readonly Replicas[]): InSync {
   const all = groups.flatMap(({ inSyncReplicas, notInSyncReplicas }) => [
     ...notInSyncReplicas.map((replica) => ({ ...replica, isInSync: false })),

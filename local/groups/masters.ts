@@ -15,7 +15,7 @@ interface Processes {
 }
 
 interface Found {
-  /** What each broker says of itself, by its address. */
+  /** What each broker reports about itself, by broker address. */
   readonly brokers: ReadonlyMap<string, Pick<PodLine, 'group' | 'master' | 'standby'>>;
   /** Whether clients find a master for every group. */
   readonly isComplete: boolean;
@@ -33,7 +33,7 @@ export async function withGroups(
   return withInSync(found, (question) => askControllers(question, security));
 }
 
-/** `status` with the masters that clients find. Waits a moment for groups that have none. */
+/** Adds to `status` the masters that clients find. Waits briefly for groups without a master. */
 export async function withMasters(
   status: ClusterStatus,
   findMasters: FindMasters,
@@ -85,7 +85,7 @@ export function missingMasters({ supervisor, pods }: ClusterStatus): string[] {
     pods.filter(({ master, standby }) => master || standby).map(({ group }) => group),
   );
   const controllers = pods.filter(({ role }) => role === 'controller');
-  // Running controllers are not ready while they have no majority.
+  // Count running controllers, not ready ones, because controllers are unready without a majority.
   const running = controllers.filter(({ pid }) => pid !== null).length;
   const needed = Math.floor(controllers.length / 2) + 1;
   return [

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 const POLL_MS = 100;
-/** Brokers check every second whether their name servers are still there. */
+/** How long to wait for brokers to register. They check their name servers every second. */
 export const REGISTER_WAIT_MS = 5000;
 
 export interface Awaited {
@@ -10,7 +10,6 @@ export interface Awaited {
   readonly brokers: readonly string[];
   /** host:port of the brokers that the name server knows now. */
   readonly known: () => Promise<readonly string[]>;
-  /** Waits for `ms`. */
   readonly wait?: (ms: number) => Promise<unknown>;
 }
 
@@ -24,7 +23,7 @@ export async function unregistered({ brokers, known, wait = pause }: Awaited): P
   }
 }
 
-/** Seconds until the last of `brokers` registers again, as far as the brokers answer. */
+/** The seconds until the last of `brokers` registers again. Ignores brokers that do not answer. */
 export async function registerSeconds(
   brokers: readonly string[],
   settingsOf: (address: string) => Promise<ReadonlyMap<string, string>>,

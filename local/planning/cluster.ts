@@ -46,7 +46,7 @@ export interface Wanted {
   readonly name?: string | undefined;
   /** Where the first name server listens; by default, where it listened before. */
   readonly nameServer?: Address | undefined;
-  /** Where the first proxy serves gRPC: see `proxy-address.ts`. */
+  /** Where the first proxy serves gRPC. See `proxy-address.ts`. */
   readonly proxy?: Address | undefined;
   readonly isFree: (address: Address) => Promise<boolean>;
 }
@@ -54,7 +54,7 @@ export interface Wanted {
 export interface Prepared {
   readonly folder: StateFolder;
   readonly desired: Desired;
-  /** Fields that only Kubernetes uses, and settings that do not take effect as written. */
+  /** Notes about fields that only Kubernetes uses, and settings that do not take effect as written. */
   readonly notes: readonly string[];
 }
 
@@ -175,7 +175,7 @@ function refuseOtherVersions(components: Components, file: string): void {
   );
 }
 
-/** The data on disk belongs to the previous manifest, so the rules for changes apply here too. */
+/** Applies the rules for changes here too, because the data on disk belongs to the previous manifest. */
 function refuseForbiddenChanges(
   now: Components,
   folder: StateFolder,
@@ -219,7 +219,7 @@ function refuse(file: string, problems: readonly ManifestProblem[]): void {
   if (problems.length > 0) throw new ManifestError(file, problems);
 }
 
-/** A manifest that names an earlier version still starts, but with this version. */
+/** Notes that a manifest that names an earlier version is run with this version instead. */
 function notesOnVersions(components: Components): string[] {
   const named = new Set(componentsOf(components).map(({ spec }) => spec.version));
   return EARLIER_VERSIONS.filter((version) => named.has(version)).map((version) => {
@@ -239,11 +239,11 @@ function notesOnSecrets(processes: readonly LocalProcess[]): string[] {
   });
 }
 
-/** These limits are reported, so that the user does not assume that they apply. */
+/** Lists the fields that only Kubernetes uses, so that the user does not assume that they apply. */
 function notesOn(objects: readonly Rendered[], components: Components): string[] {
   const sets = workloadsOf(objects);
   const specs = componentsOf(components).map(({ spec }) => spec);
-  // Every pod has an affinity by default.
+  // Look for `affinity` in the spec, because every rendered pod has an affinity by default.
   const has = (field: string): boolean =>
     field === 'affinity'
       ? specs.some(

@@ -85,10 +85,10 @@ interface DashboardChoice {
 
 const USUAL: Address = { host: '127.0.0.1', port: DASHBOARD_PORT };
 
-/** Used if another program has the usual port on all addresses. */
+/** Ports to try if another program listens on the usual port on all addresses. */
 const FALLBACK_PORTS = Array.from({ length: 100 }, (_, index) => 10_000 + DASHBOARD_PORT + index);
 
-/** No store or client remembers the dashboard's address, so each start takes the first free one. */
+/** Gives the dashboard the first free address at each start. No store or client remembers it. */
 export async function exposeDashboard(
   networks: Networks,
   pods: readonly Pod[],
@@ -104,7 +104,7 @@ export async function exposeDashboard(
   const present = findPresentAddress(folder, pod);
   if (present !== undefined) return at(present);
   const ownPorts = [network.ports[DASHBOARD_PORT] ?? DASHBOARD_PORT, ...FALLBACK_PORTS];
-  // A cluster with another name server address is meant to run beside the default cluster.
+  // Try the usual address only for the default cluster, because other clusters run beside it.
   const candidates = [
     ...(formatAddress(nameServer) === DEFAULT_NAME_SERVER ? [USUAL] : []),
     ...ownPorts.map((port) => ({ host: network.address, port })),
@@ -119,7 +119,7 @@ function findPresentAddress(folder: StateFolder, pod: string): Address | undefin
   return folder.findDesired()?.processes.find((one) => one.pod === pod);
 }
 
-/** A checkout of the sources has the dashboard's page only after a build. */
+/** Throws if the dashboard's web page is missing, as in a source checkout that was not built. */
 export function requirePage(processes: readonly LocalProcess[], folder: string): void {
   const isNeeded = processes.some(({ role }) => role === 'dashboard');
   if (!isNeeded || existsSync(join(folder, 'index.html'))) return;

@@ -1,6 +1,6 @@
 /**
- * Checks whether the servers of a cluster can listen on their addresses. The check runs before a
- * change stops anything, because a server that cannot listen would only end right after its start.
+ * Checks whether the servers of a cluster can listen on their addresses. The check runs before a change
+ * stops anything, because a server that cannot listen would exit right after it starts.
  */
 
 import { CommandError } from '../../command/mod.ts';
@@ -13,7 +13,7 @@ import { requireFree } from './port-owner.ts';
 
 interface Place {
   readonly address: Address;
-  /** What the user can do other than stop the process that uses the address. */
+  /** What the user can do instead of stopping the process that uses the address. */
   readonly remedy: string;
 }
 
@@ -62,13 +62,13 @@ function placesOf({ role, host, port, probes, files, env }: LocalProcess): Place
   ];
 }
 
-/** The files were rendered a moment ago, so they are well formed. */
+/** Needs no error handling, because the files were just rendered and so are well formed. */
 function settingsIn({ path, text }: LocalProcess['files'][number]): [string, string][] {
   if (path.endsWith('.json')) return Object.entries(JSON.parse(text) as Record<string, string>);
   return parseProperties(text).entries.map(({ key, value }) => [key, value]);
 }
 
-/** The roles whose address is an option of `up`, with the number of ports that they take. */
+/** The roles whose address `gantry up` has an option for, and the number of ports that each uses. */
 const MOVABLE: Readonly<Record<string, number>> = { nameserver: 1, proxy: 2 };
 
 /** Suggests an address on this machine, whatever host was requested. */

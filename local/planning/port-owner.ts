@@ -23,8 +23,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Throws an error that helps the user if nothing can listen on `address`. The process `owner` may
- * still listen there, because it will have ended by then.
+ * Throws a helpful error if nothing can listen on `address`. The process `owner` may still be listening
+ * there, because it will be stopped before the address is needed.
  */
 export async function requireFree(address: Address, remedy: string, owner?: number): Promise<void> {
   const code = await listenError(address);
@@ -42,7 +42,7 @@ export async function requireFree(address: Address, remedy: string, owner?: numb
 
 interface PortOwner {
   readonly pid?: number;
-  /** `process 4711 (java -cp …)`, or the pod and its local cluster. */
+  /** Describes the process: `process 4711 (java -cp …)`, or a pod and its local cluster. */
   readonly what: string;
   /** How to end the process. */
   readonly remedy?: string;
@@ -58,7 +58,7 @@ function listenError(address: Address): Promise<string | undefined> {
   });
 }
 
-/** Undefined if no process listens there, or if we may not know which one. */
+/** Returns undefined if no process listens there, or if the system does not reveal the process. */
 function findPortOwner(address: Address): PortOwner | undefined {
   try {
     return process.platform === 'linux' ? fromProc(address) : fromLsof(address);
@@ -93,8 +93,8 @@ function fromProc(address: Address): PortOwner | undefined {
 }
 
 /**
- * Finds out whether the process is a pod of a local cluster, of this state folder or another. Such
- * a process has a file of the cluster's folder in its command line.
+ * Finds out whether the process is a pod of any local cluster, in any state folder. A pod's command
+ * line contains a path inside its cluster's folder.
  */
 function findOwnPod(words: readonly string[], pid: string): PortOwner | undefined {
   for (const word of words) {

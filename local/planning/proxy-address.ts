@@ -36,7 +36,7 @@ export async function exposeProxy(
     return { networks, notes: given ? ['--proxy has no effect: the manifest has no proxy'] : [] };
   }
   if (given !== undefined) return move(networks, first, given, choice);
-  // A cluster with another name server address is meant to run beside the default cluster.
+  // Try the usual address only for the default cluster, because other clusters run beside it.
   const isUsual = formatAddress(nameServer) === DEFAULT_NAME_SERVER;
   if (!isUsual || before[first] !== undefined) return { networks, notes: [] };
   if (await isFree(USUAL)) return move(networks, first, USUAL, choice);
@@ -48,7 +48,7 @@ export async function exposeProxy(
   };
 }
 
-/** Remoting is one port below gRPC. */
+/** Moves a proxy to another address. Its remoting port is one below its gRPC port. */
 async function move(
   networks: Networks,
   pod: string,

@@ -1,6 +1,6 @@
 /**
- * Checks the rendered configuration files with the servers' own tables of options, before a change
- * stops anything: a server that refuses its file would only end right after its start.
+ * Checks the rendered configuration files against the servers' option tables. The check runs before a
+ * change stops anything, because a server that refuses its file would exit right after it starts.
  */
 import { brokerSchema } from '../../broker/mod.ts';
 import { controllerSchema } from '../../controller/mod.ts';

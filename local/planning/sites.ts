@@ -32,7 +32,7 @@ export function siteFolders(
   return { folder: folderOf(site.name), other: folderOf(site.other.name), siteName: site.name };
 }
 
-/** No Service is in front of a local standby, so each group names all its brokers at the other site. */
+/** Lists the other site's brokers in each group's file, because no Service is in front of them. */
 export function withOtherSite(objects: readonly Rendered[], other: Networks): Rendered[] {
   return objects.map((object) => {
     if (object.kind !== 'ConfigMap') return object;
@@ -43,7 +43,7 @@ export function withOtherSite(objects: readonly Rendered[], other: Networks): Re
   });
 }
 
-/** The site that starts first expects the other site to have the same pods. */
+/** Warns about mismatches between sites. The site that starts first assumes both have the same pods. */
 export function notesOnSites(
   { other }: SiteFolders,
   own: Networks,

@@ -1,6 +1,6 @@
 /**
- * Turns a pod into a process of this machine, as a kubelet would run its spec, with folders for
- * volumes and addresses for names. Pure: starts no process and writes no file.
+ * Turns a pod into a process on this machine, much as a kubelet would. Volumes become folders, and host
+ * names become addresses. Pure: starts no process and writes no file.
  */
 import { createHash } from 'node:crypto';
 import { tmpdir } from 'node:os';
@@ -30,9 +30,9 @@ export interface LocalProcess {
     readonly text: string;
     readonly isSecret?: true;
   }[];
-  /** Folders created before the start and kept after the end. */
+  /** Folders that are created before the pod starts, and kept after it ends. */
   readonly folders: readonly string[];
-  /** Folders emptied before the first start of the pod: volumes that live as long as the pod. */
+  /** Folders for volumes that live only as long as the pod. They are emptied before its first start. */
   readonly scratch: readonly string[];
   /** The folder where a user would look for the messages. */
   readonly dataFolder: string;
@@ -185,7 +185,7 @@ function mountsOf(pod: Pod, { folders, secretOf }: Plan): Mount[] {
   });
 }
 
-/** The data volume that is deleted with the pod; its folder is still useful while the pod runs. */
+/** Finds an ephemeral data volume. Its folder is worth showing to the user while the pod runs. */
 function scratchData(mounts: readonly Mount[]): Mount | undefined {
   return mounts.find(({ kind, mountPath }) => kind === 'scratch' && mountPath !== '/tmp');
 }
@@ -225,7 +225,7 @@ function expandVariables(text: string, variables: ReadonlyMap<string, string>): 
   });
 }
 
-/** In a container all addresses belong to the pod; here each role must be given its own. */
+/** Gives each role its own addresses and ports. Unlike containers, local pods share one machine. */
 function addressesFor(
   role: string,
   container: Container,
@@ -237,9 +237,9 @@ function addressesFor(
   };
   const options = {
     bindAddress: host,
-    // A controller listens on the port that its peers have for it.
+    // A controller needs no `listenPort`, because it takes its port from the list of peers.
     ...(role !== 'controller' && role !== 'proxy' && { listenPort: port(clientPortOf(role)) }),
-    // There is no Service in front of the proxies, so each proxy names itself in routes.
+    // Each proxy advertises its own address in routes, because there is no Service in front of it.
     ...(role === 'proxy' && {
       grpcServerPort: port('grpc'),
       remotingListenPort: port('remoting'),

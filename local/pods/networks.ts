@@ -20,31 +20,31 @@ export interface PodNetwork {
 
 export type Networks = Readonly<Record<string, PodNetwork>>;
 
-/** What gets an address: a pod, or whichever broker of a group is the master. */
+/** Something that gets an address: a pod, or the current master of a broker group. */
 export interface Place {
   readonly name: string;
   readonly ports: readonly number[];
 }
 
 export interface NetworkOptions {
-  /** `127.x.y` if each pod can have its own address. */
+  /** The address prefix `127.x.y`. Set only if each pod can have its own address. */
   readonly prefix?: string | undefined;
-  /** If there is no prefix, free ports are searched from here on. */
+  /** The port at which the search for free ports starts, if there is no prefix. */
   readonly firstPort: number;
   readonly before: Networks;
 }
 
-/** The ports next to a broker's main port are for its other listeners. */
+/** Each pod gets a range of ports, because a broker also listens next to its main port. */
 const PORTS_PER_POD = 10;
 const NAME_SERVER_PORT = 9876;
 
-/** A part of 127/8 that other clusters of this machine are unlikely to use. */
+/** Derives a range in 127.0.0.0/8 that other clusters on this machine are unlikely to use. */
 export function loopbackPrefix(folder: string): string {
   const [first = 0, second = 0] = createHash('sha256').update(folder).digest();
   return `127.${64 + (first % 64)}.${second}`;
 }
 
-/** Above RocketMQ's own ports and below the ports that the system assigns to clients. */
+/** Derives a first port that is above RocketMQ's own ports and below the system's ephemeral ports. */
 export function firstLocalPort(folder: string): number {
   const hash = createHash('sha256').update(folder).digest().readUInt16BE(0);
   return 20_000 + (hash % 1000) * PORTS_PER_POD;
@@ -117,7 +117,7 @@ function sharedAddress(
   return { address: '127.0.0.1', host: '127.0.0.1', ports };
 }
 
-/** Every pod, and for each group with controllers the address that its master takes over. */
+/** Lists all pods, plus one group address for each broker group that has controllers. */
 export function placesOf(pods: readonly Pod[], objects: readonly Rendered[]): Place[] {
   const services = objects.filter((object) => object.kind === 'Service');
   return [

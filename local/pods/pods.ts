@@ -13,10 +13,10 @@ export interface Pod {
   readonly namespace: string;
   /** `nameserver`, `controller`, `broker`, `proxy` or `dashboard`. */
   readonly role: string;
-  /** Name of its Service, which is part of its host name. */
+  /** The name of the pod's Service, which is part of the pod's host name. */
   readonly serviceName: string;
   readonly template: PodTemplate;
-  /** Volumes from claims: names of the claims by names of the volumes. */
+  /** Maps the name of each persistent volume to the name of its claim. */
   readonly claims: Readonly<Record<string, string>>;
 }
 

@@ -13,7 +13,7 @@ import {
 import { type KeyPair, makeCertificate } from '../../runtime/mod.ts';
 import type { Networks } from './networks.ts';
 
-/** Kept with the cluster, so that clients and running pods need no change. */
+/** The secrets are stored with the cluster, so that they stay the same for clients and running pods. */
 export interface LocalSecrets {
   readonly authority: KeyPair;
   readonly names: readonly string[];
@@ -61,7 +61,7 @@ export function localSecrets(
   };
 }
 
-/** The files of a volume; undefined for the volumes of users. */
+/** The files of a Secret volume; undefined for volumes that the user has added. */
 export function filesOf(
   secrets: LocalSecrets | undefined,
   volume: string,

@@ -17,8 +17,8 @@ export interface Names {
 }
 
 /**
- * Maps the host name of each pod, and the name of each Service to its own address if it has one,
- * otherwise to its first pod.
+ * Maps the host names of pods and Services to addresses. A Service without its own address gets the
+ * address of its first pod.
  */
 export function hostNames(
   objects: readonly Rendered[],

@@ -1,7 +1,7 @@
 /**
- * The restart back-off, with the delays of a kubelet: a process that ended is restarted immediately
- * the first time, then after 10 s, 20 s … up to five minutes. After a run of ten minutes the delays
- * start again.
+ * The restart back-off, with the delays of a kubelet. A process that ended is restarted immediately the
+ * first time, then after 10 s, 20 s and so on, up to five minutes. The delay is reset after the process
+ * has run for ten minutes.
  */
 
 const FIRST_DELAY_MS = 10_000;
@@ -9,7 +9,7 @@ const DELAY_MAX_MS = 300_000;
 const FORGET_AFTER_MS = 600_000;
 
 export interface BackOff {
-  /** Number of successive early ends. */
+  /** The number of consecutive times that the process ended early. */
   readonly failures: number;
   readonly delayMs: number;
 }

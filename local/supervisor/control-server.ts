@@ -20,7 +20,7 @@ export function serveControl(
   const server = createServer((socket) => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
-    // The command was interrupted: its request continues.
+    // Ignore a lost connection. The command was interrupted, but its request continues.
     socket.on('error', () => undefined);
     onLines(socket, (value) => void answer(socket, value as Request, { supervisor, onDown }));
   });

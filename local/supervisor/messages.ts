@@ -12,7 +12,7 @@ export type Request =
   | { readonly want: 'down' }
   | { readonly want: 'stop' | 'start' | 'kill'; readonly pod: string };
 
-/** Any number of events, then the result. */
+/** The supervisor answers with any number of events, followed by the result. */
 export type Message =
   | { readonly event: PodStatus }
   | { readonly done: ClusterStatus }
@@ -54,7 +54,7 @@ export interface PodLine {
   readonly why: string | null;
 }
 
-/** No message of ours is longer. A peer that sends more is not ours. */
+/** Maximum length of a line. A peer that sends more is not a Gantry process. */
 const LINE_CHARACTERS_MAX = 16 * 1024 * 1024;
 
 export function sendLine(socket: Duplex, value: unknown): void {

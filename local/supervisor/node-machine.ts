@@ -22,7 +22,7 @@ import type { Child, Exit, Machine } from './machine.ts';
 export interface NodeMachineOptions {
   readonly clock: Clock;
   readonly folder: StateFolder;
-  /** Replaces `gantry` of a container: a program and the arguments that come first. */
+  /** The program and its first arguments, which replace the command `gantry` of a container. */
   readonly gantry: readonly [string, ...string[]];
   /** The environment of this command. Only the variables that every process needs are passed on. */
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -73,7 +73,7 @@ function startProcess(
     return value === undefined ? [] : [[name, value]];
   });
   mkdirSync(dirname(log), { recursive: true });
-  // The process writes to the file itself, not to a pipe, because it outlives a killed supervisor.
+  // Pass a file, not a pipe, because the process keeps running if the supervisor is killed.
   const output = openSync(log, 'a');
   const logBefore = fstatSync(output).size;
   const child = spawn(program, [...before, ...process.args], {
@@ -113,7 +113,7 @@ function probe({ host, port, path, timeoutMs }: LocalProbe): Promise<boolean> {
   });
 }
 
-/** The process keeps the file open and appends: the file is copied and truncated, not renamed. */
+/** Copies and truncates the log. Renaming would not work, because the process keeps the file open. */
 function rotate(log: string): void {
   const size = statSync(log, { throwIfNoEntry: false })?.size ?? 0;
   if (size <= LOG_BYTES_MAX) return;

@@ -22,7 +22,7 @@ export interface PodStatus {
   readonly lastExit: Exit | undefined;
   /** Time until the next start, in state `waiting`. */
   readonly delayMs: number;
-  /** Size in bytes of the log of earlier processes. */
+  /** The size of the log in bytes before the current process started. */
   readonly logBefore: number;
 }
 
@@ -31,7 +31,7 @@ export function howEnded({ lastExit }: Pick<PodStatus, 'lastExit'>): string {
   return lastExit?.signal ?? `exit code ${lastExit?.code ?? 'unknown'}`;
 }
 
-/** A kubelet probes once a second at most; a user who waits for a cluster wants to know sooner. */
+/** Startup probes are far more frequent than a kubelet's one per second, because a user is waiting. */
 const STARTUP_PERIOD_MS = 20;
 const FAST_STARTUP_PROBES = 500;
 
@@ -153,7 +153,7 @@ export class PodProcess {
 
   /** Probes until the probe succeeds; kills the process if that takes too long. */
   #watch(probe: LocalProbe, probeCount: number, succeeded: () => void): void {
-    // The first probes are frequent and their failures do not count; then the spec applies.
+    // The first probes are frequent, and their failures do not count. Later probes follow the spec.
     const soon = probeCount < FAST_STARTUP_PROBES;
     this.#after(soon ? STARTUP_PERIOD_MS : probe.periodMs, async (isCurrent) => {
       const fine = await this.#machine.probe(probe);

@@ -10,7 +10,7 @@ import { type ClusterStatus, type Message, onLines, type Request, sendLine } fro
 import type { PodStatus } from './pod-process.ts';
 
 const POLL_MS = 5;
-/** Ending the processes of a killed supervisor takes up to the grace period of the pods. */
+/** Long enough for a new supervisor to end a killed one's processes, which takes their grace period. */
 const START_TIMEOUT_MS = 180_000;
 
 /** Undefined if no supervisor is running. */

@@ -43,10 +43,9 @@ export class Supervisor {
   }
 
   /**
-   * Rejects at the first pod that cannot start while other pods still have to be changed. These keep
-   * their configuration, so a configuration that prevents a start takes down one pod and not all. A
-   * repeated call continues once that pod is ready, is stopped on purpose or gets another
-   * configuration.
+   * Changes the cluster to `desired`. Rejects if a pod cannot start while other pods still wait to be
+   * changed. Those pods keep their old configuration, so a bad configuration takes down only one pod. A
+   * later call continues if the failed pod is ready, was stopped on purpose, or is reconfigured.
    */
   apply(desired: Desired): Promise<void> {
     return this.#enqueue(async () => {
@@ -74,7 +73,7 @@ export class Supervisor {
 
   /** Resolves when the pod is ready; rejects if it ends instead. */
   async start(name: string, signal?: AbortSignal): Promise<void> {
-    // Find the pod only now: an earlier change in the queue may have removed it.
+    // Look up the pod inside the queue, because an earlier queued change may remove the pod.
     const pod = await this.#enqueue(() => {
       const found = this.#requirePod(name);
       found.start();
@@ -100,9 +99,9 @@ export class Supervisor {
   }
 
   /**
-   * Stops everything. The dashboard and proxies stop first: their open calls need brokers. Controllers are
-   * next: they would elect one master after another while brokers stop.
-   * Name servers stop last, because brokers sign off there.
+   * Stops everything. The dashboard and proxies stop first, because their open calls need brokers.
+   * Controllers are next, because they would keep electing new masters while brokers stop. Name servers
+   * stop last, because brokers unregister from them.
    */
   down(): Promise<void> {
     return this.#enqueue(async () => {
@@ -130,7 +129,7 @@ export class Supervisor {
     pod.start();
   }
 
-  /** Replaces pods one after another, each only when all pods with their new spec are up. */
+  /** Replaces pods one at a time. Each replacement waits until all already updated pods are up. */
   async #replace({ keep, replace }: PodPlan): Promise<void> {
     const left = replace.map(({ pod }) => pod);
     if (left.length === 0) return;
@@ -142,7 +141,7 @@ export class Supervisor {
     }
   }
 
-  /** `left` are the remaining pods, which have to wait for this pod. */
+  /** Waits for a pod to start. Throws if it fails while the pods in `left` still wait to be replaced. */
   async #requireUp(name: string, left: readonly string[]): Promise<void> {
     const pod = this.#requirePod(name);
     if (pod.status().state === 'starting') await this.#waitUntilSettled(pod);
@@ -212,7 +211,7 @@ export class Supervisor {
   }
 }
 
-/** Combines the requested state with the actual one. Without a supervisor no pod is running. */
+/** Combines the requested state with the actual state. If there is no supervisor, no pod is running. */
 export function statusOf(
   { cluster, nameServers, processes }: Desired,
   version: string,
@@ -253,7 +252,6 @@ interface PodPlan {
   readonly keep: readonly string[];
 }
 
-/** Compares the running pods with the wanted ones. */
 export function planPods(
   desired: readonly LocalProcess[],
   present: readonly LocalProcess[],

@@ -21,7 +21,7 @@ export interface ClusterView {
   readonly version: string | null;
   readonly phase: string | null;
   readonly paused: boolean;
-  /** Whether an operator keeps the other fields current. */
+  /** Whether an operator is running. If not, the other fields may be outdated. */
   readonly operator: OperatorLiveness;
   /** What a person has to do. */
   readonly needsAction: string | null;
@@ -35,7 +35,7 @@ export interface ClusterView {
   readonly work: readonly WorkView[];
   readonly components: readonly ComponentView[];
   readonly brokerGroups: readonly GroupView[];
-  /** Where clients reach its proxies. */
+  /** The addresses at which clients reach the cluster's proxies. */
   readonly proxyEndpoints: readonly { readonly name: string; readonly address: string }[];
   readonly dashboard: NonNullable<ClusterStatus['dashboard']> | null;
 }
@@ -123,7 +123,7 @@ export function findCondition(
   return conditions?.find((one) => one.type === type);
 }
 
-/** The message of a condition with this status. */
+/** Returns the condition's message if the condition has the given status. */
 function messageIf(
   conditions: readonly Condition[] | undefined,
   type: ConditionType,
@@ -133,7 +133,7 @@ function messageIf(
   return found?.status === status ? found.message : null;
 }
 
-/** Includes sets that do not exist yet, but no groups that are being removed. */
+/** Counts the wanted groups, including those of sets that do not exist yet, but no leaving groups. */
 function wantedGroups({ cluster: { metadata, spec }, components }: LiveCluster): number {
   return spec.brokerSets.reduce((sum, { name, groups }) => {
     const set = components
@@ -147,7 +147,7 @@ function proxyEndpointsOf({ status }: LiveCluster['cluster']): ClusterView['prox
   return status?.endpoints?.filter(({ name }) => name.startsWith('proxy-')) ?? [];
 }
 
-/** Clients need a name server and a broker group. */
+/** Whether the cluster serves clients. They need at least one name server and one broker group. */
 function servesOf(
   components: readonly ComponentObject[],
   { groups, readyGroups }: { readonly groups: number; readonly readyGroups: number },
@@ -167,7 +167,7 @@ export function shownName({ kind, metadata }: Pick<ComponentObject, 'kind' | 'me
   return `${kind}/${metadata.name}`;
 }
 
-/** A removal that waits for consumers is under way too, though the operator has nothing to do. */
+/** Counts a removal that waits for consumers as work in progress, although the operator is idle. */
 export function workOf(component: ComponentObject): WorkView[] {
   const { conditions, gates: held = [] } = component.status ?? {};
   return (['Reconciling', 'DrainBlocked'] as const).flatMap((type) => {

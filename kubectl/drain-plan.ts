@@ -11,7 +11,7 @@ import { type BrokerSetObject, type LiveCluster, typedName } from './objects.ts'
 
 export interface SetState {
   readonly set: BrokerSetObject;
-  /** Place of the set in the RocketMQCluster. */
+  /** The index of the set in the RocketMQCluster's `brokerSets`. */
   readonly index: number;
   /** The number of groups that the set should have. */
   readonly groups: number;
@@ -46,7 +46,7 @@ export function requireSet({ cluster, components }: LiveCluster, name: string): 
   return { set, index, groups, isWritten, leaving, histories };
 }
 
-/** Retired groups leave for another reason: they would not come back with a higher number. */
+/** Omits retired groups, because raising the number of groups would not bring them back. */
 function leavingGroups({ spec, status }: BrokerSetObject, groups: number): GroupStatus[] {
   const { retire = [] } = spec;
   const active = activeGroups({ groups, retire });
@@ -69,7 +69,7 @@ export function requireNewestGroup(live: LiveCluster, { set, groups }: SetState)
   return `${groupPrefix}-${activeGroups({ groups, retire }).at(-1)}`;
 }
 
-/** Arguments of `kubectl` that set the number of groups, if it has not changed meanwhile. */
+/** The `kubectl` arguments that set the number of groups, unless somebody changed it meanwhile. */
 export function scaling({ cluster }: LiveCluster, state: SetState, groups: number): string[] {
   const { set, index, isWritten } = state;
   if (!isWritten) {
@@ -85,7 +85,7 @@ export function scaling({ cluster }: LiveCluster, state: SetState, groups: numbe
   return ['patch', typedName(cluster), '--type=json', `--patch=${JSON.stringify(patch)}`];
 }
 
-/** What each step of a removal means to people. */
+/** A human-readable description of each step of a removal. */
 const STEPS: Readonly<Record<string, string>> = {
   Waiting: 'another group is removed first',
   Checking: 'it still takes messages while it is checked',
@@ -119,7 +119,7 @@ export function drainProgress(live: LiveCluster, name: string, cancel: string): 
     const blockers = drain?.blockers ?? [];
     return [`${group}: ${step ?? drain?.step}`, ...blockers.map((blocker) => `  ${blocker}`)];
   });
-  // Such as a broker that does not answer; unread messages are in the list already.
+  // Add other causes, such as a broker that does not answer. Unread messages are already listed.
   const more = blocked?.status === 'True' && blocked.reason === 'Unknown' ? [blocked.message] : [];
   return { isDone: false, text: [...lines, ...more].join('\n') };
 }

@@ -13,15 +13,17 @@ export interface KubectlOptions {
 }
 
 export interface Kubectl {
-  /** The output of a command; throws what `kubectl` said when it fails. */
+  /** Returns the output of a command. If `kubectl` fails, throws an error with its message. */
   run(args: readonly string[]): Promise<string>;
   /** Starts a command whose output is read while it runs. */
   start(args: readonly string[], stdio: SpawnOptions['stdio']): ChildProcess;
-  /** One of our commands as the user would have to type it for the same Kubernetes. */
+  /** Formats one of our commands with the options that select the same Kubernetes cluster. */
   hint(command: string): string;
 }
 
-/** After this time, the messages of `kubectl` are shown at once: it may ask the user to log in. */
+/**
+ * After this time, the messages of `kubectl` are shown at once, because it may be asking for a login.
+ */
 const QUIET_MS = 2_000;
 
 export function findKubectl(options: KubectlOptions, program = 'kubectl'): Kubectl {
@@ -101,7 +103,7 @@ interface Meaning {
   readonly remedy?: string;
 }
 
-/** The first meaning that fits applies. */
+/** Known error messages of `kubectl`. The first match applies. */
 const MEANINGS: readonly Meaning[] = [
   {
     pattern: /doesn't have a resource type "[a-z]+"|no matches for kind/,
@@ -130,7 +132,7 @@ const MEANINGS: readonly Meaning[] = [
   { pattern: /^Error from server/m, exit: 'Rejected' },
 ];
 
-/** Lines of the log of `kubectl` itself, which repeat each attempt. */
+/** Matches the log lines of `kubectl` itself, which are repeated for each attempt. */
 const LOG_LINE = /^[EWI]\d{4} .*\n?/gm;
 
 function explainKubectl(said: string): CommandError {

@@ -9,7 +9,7 @@ import { containerOf, listPods, type PodObject } from './objects.ts';
 
 const POLL_MS = 3_000;
 
-/** The last `count` lines. A pod that has not started has no log, and `warn` is told why. */
+/** Reads the last `count` lines. If the pod has not started yet, calls `warn` with the reason. */
 export async function readLog(
   kubectl: Kubectl,
   pod: PodObject,
@@ -37,7 +37,7 @@ export interface PodChoice {
   readonly part: string | undefined;
 }
 
-/** Any name under which people know a pod, in `status` and in the manifest. */
+/** Selects pods by any name that people may know from `status` or from the manifest. */
 export function chosenPods(
   pods: readonly PodObject[],
   { cluster, part }: PodChoice,

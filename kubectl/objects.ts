@@ -57,7 +57,7 @@ const GROUP = 'gantrymq.io';
 const COMPONENTS = ['NameServer', 'Controller', 'BrokerSet', 'Proxy'];
 const PLURALS = ['rocketmqclusters', 'nameservers', 'controllers', 'brokersets'];
 
-/** A name for the command line of `kubectl`, which could not be taken for another kind. */
+/** The object's full name for `kubectl`, including the API group, so that the kind is unambiguous. */
 export function typedName({ kind, metadata }: KubeObject): string {
   return `${kind.toLowerCase()}.${GROUP}/${metadata.name}`;
 }
@@ -83,7 +83,7 @@ export async function listClusters(
   const kinds = PLURALS.map((plural) => `${plural}.${GROUP}`).join(',');
   const objects = await listObjects<KubeObject>(kubectl, [kinds, ...args]);
   const clusters = objects.filter(({ kind }) => kind === 'RocketMQCluster') as ClusterObject[];
-  // People whose clusters have no proxies need no right to list them.
+  // List proxies only if a cluster has some, so that other users need no permission for them.
   const hasProxies = clusters.some(({ spec }) => spec.proxy !== undefined);
   const proxies = hasProxies ? await listObjects(kubectl, [`proxies.${GROUP}`, ...args]) : [];
   const all = [...objects, ...proxies];
@@ -126,7 +126,7 @@ export interface PodObject extends KubeObject {
   };
 }
 
-/** Selects what the operator makes for a cluster, except claims. */
+/** The selector for all objects that the operator creates for a cluster, except claims. */
 export function podsOf(cluster: string): string {
   return `--selector=${labels.managedBy.name}=${MANAGED_BY},${labels.cluster.name}=${cluster}`;
 }
@@ -140,7 +140,7 @@ export function isReady({ metadata, status }: PodObject): boolean {
   return isTrue === true && metadata.deletionTimestamp === undefined;
 }
 
-/** The container that runs Gantry is named like the role; other containers are the user's. */
+/** The name of the container that runs Gantry, which is the role. Other containers are the user's. */
 export function containerOf({ metadata }: KubeObject): string {
   return metadata.labels?.[labels.component.name] ?? '';
 }

@@ -10,11 +10,11 @@ import type { KubeObject } from './objects.ts';
 
 export type OperatorLiveness =
   | { readonly state: 'Runs'; readonly lease: string }
-  /** No operator has updated the status since that time. */
+  /** No operator has updated the status since the time `since`. */
   | { readonly state: 'Gone'; readonly lease: string; readonly since: string }
   | { readonly state: 'Unknown'; readonly lease: string | null; readonly why: string };
 
-/** An operator that has not renewed its lease for this time does not run. */
+/** An operator that has not renewed its lease for this long is considered stopped. */
 const GONE_MS = 30_000;
 /** A running operator renews its lease within this time. */
 const RENEWED_MS = 6_000;
@@ -41,7 +41,6 @@ export class OperatorLeases {
     this.#clock = clock;
   }
 
-  /** Whether the operator of `object` runs. */
   of({ metadata }: KubeObject): Promise<OperatorLiveness> {
     const lease = metadata.annotations?.[annotations.operator.name];
     if (lease === undefined) {
@@ -58,7 +57,7 @@ export class OperatorLeases {
     if (typeof renewed !== 'string') return { state: 'Unknown', lease, why: renewed.why };
     const ageMs = this.#clock.now() - Date.parse(renewed);
     if (ageMs >= 0 && ageMs <= GONE_MS) return { state: 'Runs', lease };
-    // The clock of this machine may differ from the operator's: only a renewal proves that it runs.
+    // Wait for a renewal to be sure, because this machine's clock may differ from the operator's.
     await this.#clock.sleep(RENEWED_MS);
     const again = await this.#findRenewal(lease);
     return again === renewed

@@ -26,15 +26,15 @@ interface Workload extends PodObject {
 }
 
 /**
- * A pod is restarted when it has the newest value that the cluster was given. The status alone does
- * not say so: it may be older than the annotation.
+ * A pod counts as restarted when it has the cluster's newest restart annotation. The status alone is
+ * not enough, because it may be older than the annotation.
  */
 export function restartProgress(
   { cluster, components }: LiveCluster,
   labelled: readonly Workload[],
 ): WorkProgress {
-  // A Proxy that only refers to the cluster has its label too, but is not restarted with it.
-  // The dashboard is restarted too, but nothing waits for it.
+  // Skip a Proxy that only refers to the cluster: it has the cluster's label, but is not restarted.
+  // Skip the dashboard too: it is restarted, but nothing waits for it.
   const ownProxy = components.find(({ kind }) => kind === 'Proxy')?.metadata.name;
   const workloads = labelled
     .filter((one) => containerOf(one) !== 'dashboard')

@@ -1,7 +1,7 @@
 /**
- * `kubectl gantry storage-version`: changes the version in which Kubernetes stores our objects
- * (ADR 76). Every step can be repeated. `status.storedVersions` of a CRD loses the other version
- * last, so until all objects are rewritten, the API server refuses a CRD that could not read them.
+ * `kubectl gantry storage-version`: changes the API version in which Kubernetes stores our objects (ADR
+ * 76). Every step can be repeated. The old version is removed from the CRD's `status.storedVersions`
+ * last. So until all objects are rewritten, the API server refuses a CRD that could not read them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CommandError } from '../command/mod.ts';
@@ -25,7 +25,7 @@ interface Crd extends Managed {
 
 const [GROUP] = API_VERSION.split('/');
 const MANAGER = 'gantry-storage-version';
-/** Kubernetes itself gives all API servers this time to learn of a new CRD. */
+/** Time for all API servers to learn of a changed CRD. Kubernetes itself waits just as long. */
 const SETTLE_MS = 5_000;
 const TRIES_MAX = 5;
 const NAMES_PER_CALL = 200;
@@ -61,7 +61,7 @@ async function markForStorage(kubectl: Kubectl, crd: Crd, version: string): Prom
     { op: 'replace', path: `/spec/versions/${index}/storage`, value: name === version },
   ]);
   const { metadata } = JSON.parse(await patch(kubectl, target, marks)) as Crd;
-  // If this command kept owning the field, the next server-side apply of the CRD would conflict.
+  // Give up ownership of the field, or the next server-side apply of the CRD would conflict.
   const index = (metadata.managedFields ?? []).findIndex(
     ({ manager, subresource }) => manager === MANAGER && subresource === undefined,
   );
@@ -73,7 +73,7 @@ async function markForStorage(kubectl: Kubectl, crd: Crd, version: string): Prom
   ]);
 }
 
-/** Returns the number of objects. A try fails if an object is deleted or changed meanwhile. */
+/** Rewrites all objects and returns their number. An attempt fails if an object changes meanwhile. */
 async function rewriteAll(kubectl: Kubectl, plural: string, version: string): Promise<number> {
   const resource = `${plural}.${version}.${GROUP}`;
   const listing = [resource, '--all-namespaces', '--show-managed-fields'];
@@ -96,9 +96,9 @@ async function rewriteAll(kubectl: Kubectl, plural: string, version: string): Pr
 }
 
 /**
- * Any patch stores an object anew. This patch also sets the version of the field managers, because a
- * server-side apply fails on an object with a manager of a version that the CRD lacks. The objects of a
- * batch have the same namespace and the same number of managers.
+ * Patches a batch of objects, which makes Kubernetes store them again. The patch also updates the API
+ * version of each field manager, because a server-side apply fails if the CRD lacks a manager's
+ * version. All objects in a batch have the same namespace and the same number of managers.
  */
 async function rewrite(
   kubectl: Kubectl,

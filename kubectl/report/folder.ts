@@ -35,7 +35,7 @@ export class ReportFolder {
     this.#write(file, `${what}: ${lines} lines`, redactText(text));
   }
 
-  /** Runs a step of the collection. A report without some of its parts is better than none. */
+  /** Runs one step of the collection. A failure is only noted, because a partial report still helps. */
   async collect(what: string, step: () => Promise<void>): Promise<void> {
     try {
       await step();
@@ -46,7 +46,7 @@ export class ReportFolder {
     }
   }
 
-  /** Writes the list of contents too. */
+  /** Writes the list of contents. */
   finish(): void {
     writeFileSync(join(this.path, 'contents.txt'), `${this.contents.join('\n')}\n`, FILE);
   }

@@ -12,10 +12,10 @@ const SECRET =
 
 const secretName = new RegExp(SECRET, 'i');
 
-/** `--password` before its value. */
+/** Matches a flag such as `--password`, whose value is the next argument. */
 const secretFlag = new RegExp(`^--?[\\w-]*(?:${SECRET})[\\w-]*$`, 'i');
 
-/** Every part of a name is bounded: otherwise a long word in a log would take quadratic time. */
+/** Patterns for secrets. Name lengths are bounded, or a long word in a log would take quadratic time. */
 const SECRET_TEXTS: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g, LEFT_OUT],
   // https://user:password@host
@@ -37,7 +37,7 @@ export function redactText(text: string): string {
   return SECRET_TEXTS.reduce((so, [pattern, shown]) => so.replaceAll(pattern, shown), text);
 }
 
-/** Longer annotations hold whole objects, with their environment variables. */
+/** Longer annotations are removed, because they may hold whole objects with environment variables. */
 const ANNOTATION_CHARACTERS_MAX = 256;
 
 /** A copy of a Kubernetes object, or of a part of one, without secrets. */
@@ -83,12 +83,12 @@ function shownSetting(key: string, value: unknown): unknown {
   return shownValue(key, text) === text ? value : LEFT_OUT;
 }
 
-/** An empty list of pull secrets is useful information and no secret. */
+/** Booleans and empty lists are kept. For example, an empty list of pull secrets is useful to know. */
 function isHarmless(value: unknown): boolean {
   return typeof value === 'boolean' || (Array.isArray(value) && value.length === 0);
 }
 
-/** Names of environment variables. */
+/** Keeps the names of environment variables, and drops their values. */
 function onlyNames(variables: unknown): unknown {
   if (!Array.isArray(variables)) return LEFT_OUT;
   return variables.map((variable: unknown) => {

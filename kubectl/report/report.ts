@@ -18,7 +18,7 @@ import {
 } from '../objects.ts';
 import { ReportFolder } from './folder.ts';
 
-/** What the operator makes, each in a file of its own. */
+/** The resources that the operator creates. Each gets its own file in the report. */
 const RENDERED = [
   'statefulsets',
   'deployments',
@@ -91,7 +91,7 @@ async function addEntities(
   folder.writeObjects(`${what.replaceAll(' ', '-')}.yaml`, what, own);
 }
 
-/** Claims outlive their cluster, so they do not have the cluster's label. */
+/** Does not select claims by the cluster's label. They lack it, because they outlive their cluster. */
 async function addClaims({ kubectl, live, folder }: Report): Promise<void> {
   const selector = `--selector=${labels.managedBy.name}=${MANAGED_BY}`;
   const all = await listObjects<KubeObject>(kubectl, ['persistentvolumeclaims', selector]);
@@ -112,7 +112,7 @@ async function addEvents({ kubectl, live, folder }: Report): Promise<void> {
   folder.writeText('events.txt', 'events', eventsText(events, names));
 }
 
-/** Logs of each pod, and of its container before the last restart. */
+/** Adds the log of each pod, and the log from before its container's last restart. */
 async function addLogs(
   { kubectl, folder }: Report,
   pods: readonly PodObject[],
@@ -135,7 +135,7 @@ async function addLogs(
   }
 }
 
-/** The operator may run in a namespace that the user may not read. */
+/** Adds the operator's data. This may fail, because the user may not have access to its namespace. */
 async function addOperator(it: Report): Promise<void> {
   const { kubectl, live, folder } = it;
   const lease = live.cluster.metadata.annotations?.[annotations.operator.name] ?? '';
@@ -168,7 +168,7 @@ interface EventObject extends KubeObject {
   readonly series?: { readonly count?: number; readonly lastObservedTime?: string };
 }
 
-/** `names` are the prefixes of all other object names. In a claim's name they follow `data-`. */
+/** Keeps the events of objects whose names start with one of `names`, after `data-` for a claim. */
 function eventsText(events: readonly EventObject[], names: readonly string[]): string {
   return events
     .filter(({ involvedObject: { name = '' } }) => {

@@ -14,7 +14,7 @@ const COMMON_FILE = 'broker-common.conf';
 const COUNT_MAX = 64;
 /** Fields that have the same meaning in `pod` of a broker set. */
 const POD_FIELDS = ['resources', 'nodeSelector', 'tolerations', 'priorityClassName'];
-/** The fields that a manifest takes over. Other fields may have labels, users or secrets of old pods. */
+/** The fields that are copied. Other fields may refer to labels, users or secrets of the old pods. */
 const TAKEN_FIELDS = new Map<unknown, readonly string[]>([
   ['NameService', ['size']],
   ['Controller', ['size']],
@@ -49,7 +49,7 @@ function objectsIn(file: string, text: string): unknown[] {
       const object: unknown = document.toJS();
       return listAt(object, 'items') ?? [object];
     }
-    // The library's message quotes the line, and so perhaps a password.
+    // Omit the library's message, because it quotes the line, which may contain a password.
     const place = `${file}:${lines.linePos(error.pos[0]).line}`;
     throw new CommandError('Refused', `Cannot read ${place}: expected YAML (${error.code})`);
   });

@@ -1,6 +1,6 @@
 /**
- * The broker set for a group of RocketMQ. Only numbers, flags, choices and a few named texts are
- * taken into `config`, so that no password and no path of the old machines can get there.
+ * Builds the broker set for a RocketMQ broker group. Only numbers, flags, choices and a few known texts
+ * are copied into `config`, so that no password and no path of the old machines ends up there.
  */
 import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
 import {
@@ -23,7 +23,7 @@ const TEXTS = [
   'metricsGrpcExporterTarget',
   'tracingTarget',
 ];
-/** Other fields, or the operator, decide these options. */
+/** Options that are not copied into `config`, because other fields or the operator set them. */
 const DECIDED = [reservedBrokerKeys, accessOptions, tlsOptions, everyRole, nameServerOptions];
 const OF_OTHER_MODES = /^aclEnable$|DLeger|ActingMaster|RemoteEscape|PreOnline|Port$/i;
 const RETENTION_HOURS_MAX = 87_600;
@@ -38,7 +38,7 @@ export function brokerSetOf({ master, replicas }: BrokerGroup): Record<string, u
     ...master.placement,
     config: {
       ...configOf(master),
-      // `PROM` is left out: pods have their own port for Prometheus.
+      // `PROM` is not copied, because pods have their own port for Prometheus.
       ...(config.metricsExporterType === 'OTLP_GRPC' && { metricsExporterType: 'OTLP_GRPC' }),
     },
   };
@@ -53,7 +53,7 @@ function replicationOf(config: BrokerConfig, replicas: number) {
   return { replicas, durability: waits ? 'Quorum' : 'Async' };
 }
 
-/** RocketMQ allows watermarks that do not rise. In that case the defaults of a set apply. */
+/** Copies the disk watermarks only if they are in rising order, which RocketMQ does not require. */
 function watermarksOf(config: BrokerConfig) {
   const cleanAt = config.diskMaxUsedSpaceRatio;
   const forceCleanAt = config.diskSpaceCleanForciblyRatio;

@@ -45,7 +45,7 @@ export function addConsumerGroups(survey: Survey, groups: Iterable<ConsumerGroup
   }
 }
 
-/** A manifest has the same settings for all brokers. */
+/** Names the settings that differ between brokers. A manifest can hold only one value for each. */
 function differences<T extends object>(first: T, other: T): string[] {
   return Object.entries(first)
     .filter(([name, value]) => name in other && !isDeepStrictEqual(value, other[name as keyof T]))

@@ -1,4 +1,4 @@
-/** What a move needs although a server of Gantry accepts the settings. */
+/** Finds the extra steps that a migration needs, even though Gantry's servers accept the settings. */
 import type { BrokerConfig } from '../broker/mod.ts';
 import type { Settings, Survey } from './survey.ts';
 
@@ -21,7 +21,10 @@ export function addBrokerSteps(survey: Survey, subject: string, config: BrokerCo
   }
 }
 
-/** A file does not show its version. A running broker of version 4 does not list the key. */
+/**
+ * Blocks a `SYNC_MASTER` without `inSyncReplicas`, which may be of version 4. A file does not show its
+ * version, and a running broker of version 4 does not list that key.
+ */
 export function judgeCopies(
   survey: Survey,
   { subject, settings }: { readonly subject: string; readonly settings: Settings },

@@ -1,4 +1,7 @@
-/** Looks at the files of servers, and at the stores that they name if the stores are on this machine. */
+/**
+ * Examines the configuration files of servers, and the stores that they name if these are on this
+ * machine.
+ */
 import { basename, resolve } from 'node:path';
 import { CommandError } from '../command/mod.ts';
 import type { Host, Options } from '../config/mod.ts';
@@ -20,7 +23,7 @@ export interface Machine {
 
 type Judge = (survey: Survey, source: Source, machine: Machine) => void;
 
-/** The first row that fits a key of the file gives its role; otherwise a word in the file's name does. */
+/** Detects a file's role: the first row that matches one of its keys, or else a word in its name. */
 const ROLES: readonly { readonly key: RegExp; readonly name: RegExp; readonly judge: Judge }[] = [
   { key: /^brokerConfigPaths$/, name: /container/i, judge: judgeContainer },
   { key: /^broker(?:Name|ClusterName|Id|Role)$/, name: /broker/i, judge: judgeBrokerFile },
@@ -64,7 +67,9 @@ function surveyFile(survey: Survey, file: string, machine: Machine): void {
   role.judge(survey, source, machine);
 }
 
-/** As at a start, the name server and the controller each get all keys except the other's own. */
+/**
+ * As at startup, a name server and its embedded controller each skip the keys that only the other has.
+ */
 export function judgeNameServer(survey: Survey, source: Source): void {
   survey.counts.nameServers++;
   if (source.settings.get('enableControllerInNamesrv')?.toLowerCase() !== 'true') {

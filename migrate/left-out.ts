@@ -1,6 +1,6 @@
 /**
- * Names each setting that the new cluster will not have. It compares with the files that the operator
- * would render, so a new option cannot be forgotten here.
+ * Lists each setting that the new cluster will not have. The old settings are compared with the files
+ * that the operator would render, so a new option cannot be forgotten here.
  */
 import { brokerSchema } from '../broker/mod.ts';
 import { isDerived, type Options } from '../config/mod.ts';
@@ -9,7 +9,7 @@ import type { Settings, Survey } from './survey.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** `sets` has the names of the old groups for each broker set of `cluster`, which is YAML. */
+/** `cluster` is the manifest as YAML. `sets` has the old groups' names for each of its broker sets. */
 export function addLeftOutSettings(
   survey: Survey,
   cluster: string,

@@ -23,7 +23,7 @@ const MESSAGE_TYPES: Readonly<Record<string, string>> = {
   LITE: 'Lite',
 };
 const PERMISSIONS: Readonly<Record<number, string>> = { 0: 'None', 4: 'ReadOnly' };
-/** The settings of a group that `groupSpecOf` does not take, and the attributes that it takes. */
+/** Defaults of the group settings that `groupSpecOf` does not copy. It copies `GROUP_ATTRIBUTES`. */
 const GROUP_DEFAULTS: Readonly<Record<string, unknown>> = {
   brokerId: 0,
   consumeFromMinEnable: true,
@@ -41,7 +41,7 @@ interface BrokerSet {
   readonly groups: string[];
 }
 
-/** YAML; undefined if no broker is known, or if no RocketMQCluster can describe the cluster. */
+/** Returns YAML, or undefined if no broker is known or no RocketMQCluster can describe the cluster. */
 export function manifestOf(survey: Survey): string | undefined {
   const groups = groupsOf(survey);
   const [first] = groups;
@@ -211,13 +211,13 @@ function accepted(survey: Survey, kind: KindName, name: string, spec: object): s
   return undefined;
 }
 
-/** Empty lists and blocks are the defaults, but `nameServer` must be there. */
+/** Omits empty lists and blocks, which are the defaults. Keeps `nameServer`, which is required. */
 function tidy(key: string, value: unknown): unknown {
   const isEmpty = ['{}', '[]', 'null'].includes(JSON.stringify(value));
   return isEmpty && key !== 'nameServer' ? undefined : value;
 }
 
-/** Names that differ only in case or signs get different objects. */
+/** Derives an object name. Names that differ only in case or punctuation get different results. */
 function objectNameOf(name: string): string {
   const label = labelOf(name, NAME_LENGTH_MAX);
   if (label === name) return name;

@@ -17,8 +17,8 @@ export function judgeSharedKeys(survey: Survey, subject: string, config: BrokerC
 }
 
 /**
- * RocketMQ's DLedger mode does not use `haListenPort`, so a neighbour may use that port. Gantry needs
- * it.
+ * Checks for conflicts on `haListenPort`. Gantry needs that port. RocketMQ's DLedger mode does not, so
+ * another broker on the host may be using it.
  */
 export function judgePorts(survey: Survey, subject: string, config: BrokerConfig): void {
   const own = memberOf(config);
@@ -42,12 +42,12 @@ function groupOf(config: BrokerConfig): string | undefined {
   return places.toSorted().join(';');
 }
 
-/** A loopback address is another host on each machine. */
+/** Qualifies a loopback address with `brokerIP1`, because loopback is another host on each machine. */
 function hostOf({ brokerIP1 }: BrokerConfig, host: string): string {
   return host === 'localhost' || host.startsWith('127.') ? `${host} of ${brokerIP1}` : host;
 }
 
-/** Only a member of a DLedger group says in its settings on which host it runs. */
+/** Returns undefined for brokers outside DLedger groups, whose settings do not name their host. */
 function memberOf(config: BrokerConfig) {
   const { brokerName, dLegerSelfId, enableDLegerCommitLog, haListenPort, listenPort } = config;
   const place = peersOf(config).find(({ id }) => id === dLegerSelfId)?.place;

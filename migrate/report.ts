@@ -1,4 +1,4 @@
-/** The result of a check: its findings, and the broker groups with the guide that moves each. */
+/** The result of a check: the findings, and each broker group with the guide for migrating it. */
 
 import { peersOf } from '../broker/mod.ts';
 import type { Survey, SurveyedBroker } from './survey.ts';
@@ -58,7 +58,7 @@ function topologyOf(
   { config, isInContainer }: SurveyedBroker,
   replicas: number,
 ): BrokerGroup['topology'] {
-  // Even in a container, because a DLedger group cannot mix brokers of RocketMQ and Gantry.
+  // DLedger takes precedence over a container, because its group cannot mix RocketMQ and Gantry.
   if (config.enableDLegerCommitLog) return 'DLedger group';
   if (isInContainer) return 'broker container';
   if (config.enableControllerMode) return 'controller group';

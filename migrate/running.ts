@@ -1,4 +1,4 @@
-/** Looks at a running cluster. All its requests only read. */
+/** Examines a running cluster. All requests are read-only. */
 import { type Connection, requireBrokers } from '../admin/mod.ts';
 import { type QueueStatus, topicKind } from '../client/mod.ts';
 import { exitNameOf } from '../command/mod.ts';
@@ -98,13 +98,13 @@ type Readers = {
   readonly inspector: Pick<Connection['inspector'], 'findLogOffset'>;
 };
 
-/** A RocketMQ slave keeps the queues of a deleted topic, and then misses a new topic's messages. */
+/** Detects a RocketMQ slave that kept a deleted topic's queues, and so misses a new topic's messages. */
 export async function hasOtherQueues(
   readers: Readers,
   pair: Pair,
   topic: string,
 ): Promise<boolean> {
-  // The slave is asked first, because queues grow meanwhile.
+  // Ask the slave first, because the queues keep growing between the two requests.
   const ofSlave = (await readers.direct.findTopicStatus(pair.slave, topic)) ?? [];
   const ofMaster = (await readers.direct.findTopicStatus(pair.master, topic)) ?? [];
   const results = ofSlave.flatMap((queue) => {
@@ -114,7 +114,9 @@ export async function hasOtherQueues(
   return (await Promise.all(results)).includes(true);
 }
 
-/** Wrong entries are at the start of a queue, so the first entry that both brokers have decides. */
+/**
+ * Compares only the first entry that both brokers have, because stale entries are at a queue's start.
+ */
 async function differs(
   { inspector }: Readers,
   { master, slave }: Pair,

@@ -1,4 +1,6 @@
-/** Judges settings by the same tables with which a server starts. It never repeats a secret. */
+/**
+ * Checks settings against the option tables that servers use at startup. Findings never quote a secret.
+ */
 import { brokerSchema } from '../broker/mod.ts';
 import {
   ConfigError,
@@ -21,13 +23,15 @@ export interface Source {
   readonly subject: string;
   readonly settings: Settings;
   readonly host: Host;
-  /** A running server lists all its keys, even keys that its file does not have. */
+  /** Whether the settings come from a running server, which also lists keys that are not in its file. */
   readonly isRunning?: boolean;
-  /** The move is to new groups, so no broker of Gantry starts with these settings. */
+  /** Whether new groups replace this broker, so that no Gantry broker starts with these settings. */
   readonly isReplaced?: boolean;
 }
 
-/** RocketMQ's defaults that differ from Gantry's, by role. Tests check the brokers' against RocketMQ. */
+/**
+ * RocketMQ's defaults that differ from Gantry's, by role. Tests verify the broker's against RocketMQ.
+ */
 export const OTHER_DEFAULTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   broker: {
     allAckInSyncStateSet: 'false',
@@ -47,8 +51,8 @@ export const OTHER_DEFAULTS: Readonly<Record<string, Readonly<Record<string, str
 const POPPED = 'run `mqadmin exportPopRecord`, stop RocketMQ, and remove the folder kvStore';
 
 /**
- * Gantry starts with these keys. But with them RocketMQ keeps data where Gantry does not read it, even
- * if the check cannot see the store. Each value says what to do about that data.
+ * Keys that make RocketMQ keep data where Gantry does not read it. Gantry starts with these keys, but
+ * they are reported even if the check cannot see the store. Each value says what to do about the data.
  */
 export const DATA_ELSEWHERE: Readonly<Record<string, string>> = {
   messageStorePlugIn:
@@ -62,13 +66,13 @@ export function settingsIn(survey: Survey, name: string, text: string | Buffer):
   const { settings, problems } = name.endsWith('.json')
     ? readJsonSettings({ name, text })
     : readSettingsFile({ name, text }, (key) => isKnown(brokerSchema, key));
-  // The message may quote the line, and so a password.
+  // Omit the parser's message, because it may quote a line that contains a password.
   for (const { place } of problems) survey.add('blocks', name, `${place} cannot be read`);
   for (const { key, mayBeNote } of settings) if (mayBeNote) survey.possibleNotes.add(key);
   return new Map(settings.map(({ key, raw }) => [key, raw.trim()]));
 }
 
-/** Returns the configuration that the usable settings make. */
+/** Returns the configuration that results from the usable settings. */
 export function judgeSettings<T extends Options>(
   survey: Survey,
   schema: Schema<T>,
@@ -101,7 +105,7 @@ export function judgeSettings<T extends Options>(
     const owners = role === 'proxy' ? 'proxies' : `${role}s`;
     survey.add('differs', `defaults of ${owners}`, `${key} is ${ours}, in RocketMQ ${theirs}`);
   }
-  // A manifest gets only the settings of brokers.
+  // Report other roles' settings as left out, because a manifest gets only the settings of brokers.
   if (role !== 'broker') survey.leaveOut(subject, differingKeys(options, config, stated));
   return config;
 }
@@ -133,7 +137,7 @@ function statedOf(role: string, { settings, isRunning }: Source): Settings {
   return new Map([...settings].filter(([key, raw]) => defaults?.[key] !== raw));
 }
 
-/** Returns whether a server takes a value from the setting. */
+/** Returns whether a Gantry server would use the setting's value. */
 function judgeSetting<T extends Options>(
   survey: Survey,
   schema: Schema<T>,

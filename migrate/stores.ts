@@ -1,4 +1,4 @@
-/** Looks at a store, whose broker may be running. It takes no lock and opens files only to read. */
+/** Examines a store whose broker may be running. Takes no lock, and opens files only for reading. */
 import {
   type BrokerConfig,
   findStoreMismatches,
@@ -16,7 +16,7 @@ import type { Survey } from './survey.ts';
 
 const OF_A_STORE = /^(?:commitlog|consumequeue|config|checkpoint|dledger-.+)$/;
 
-/** For a folder that the user names directly, without a broker's file. */
+/** Examines a store folder that the user names directly, without a broker's configuration file. */
 export function surveyStoreFolder(survey: Survey, disk: Disk, folder: string): void {
   if (!disk.list(folder).some(({ name }) => OF_A_STORE.test(name))) {
     const expected = 'the storePathRootDir of a broker';

@@ -15,7 +15,7 @@ export interface Finding {
 export type Settings = ReadonlyMap<string, string>;
 
 export interface SurveyedBroker {
-  /** With Gantry's defaults in the place of refused settings. */
+  /** The configuration, in which Gantry's defaults replace any refused settings. */
   readonly config: BrokerConfig;
   /** The settings as written, without the defaults that a running broker also shows. */
   readonly settings: Settings;
@@ -40,20 +40,20 @@ export type ConsumerGroup = Pick<
 
 export class Survey {
   readonly brokers: SurveyedBroker[] = [];
-  /** By name: the first settings that were found, and the broker groups that have the topic. */
+  /** By topic name, the first settings that were found, and the broker groups that have the topic. */
   readonly topics = new Map<string, { readonly topic: Topic; readonly groups: Set<string> }>();
   readonly consumerGroups = new Map<string, ConsumerGroup>();
-  /** Numbers that the settings of brokers do not show. */
+  /** The numbers of other servers, which the settings of brokers do not show. */
   readonly counts = { nameServers: 0, controllers: 0, proxies: 0 };
-  /** A proxy may check users although its brokers do not. */
+  /** Whether a proxy authenticates users. It may do so even if its brokers do not. */
   hasClosedProxy = false;
-  /** What a manifest will lack, by the server, topic or group that has it. */
+  /** The settings that the manifest will lack, keyed by their server, topic or group. */
   readonly leftOut = new Map<string, Set<string>>();
-  /** Keys without a `=`. An unknown key of this kind may be a password. */
+  /** Keys from lines without `=`. If such a key is unknown, it may really be a password. */
   readonly possibleNotes = new Set<string>();
   readonly #findings = new Map<string, Finding>();
 
-  /** Each finding once, the worst first. */
+  /** The findings without duplicates, worst first. */
   get findings(): Finding[] {
     const all = [...this.#findings.values()];
     return VERDICTS.flatMap((verdict) => all.filter((one) => one.verdict === verdict));

@@ -51,14 +51,14 @@ export function thisHost(): Host {
   };
 }
 
-/** Set by RocketMQ's commands in the image, where that folder need not exist (`scripts/`). */
+/** RocketMQ's commands in the image set this variable (see `scripts/`). The folder need not exist. */
 export const WORKING_FOLDER = 'GANTRY_WORKING_FOLDER';
 
 export function workingFolder(): string {
   try {
     return process.env[WORKING_FOLDER] ?? process.cwd();
   } catch {
-    // The working folder has been removed.
+    // Fall back to the home folder if the working folder has been removed.
     return homedir();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Lets a command call a closed cluster as one of its servers does, from that server's file: with its
- * certificates, and as its administrator.
+ * Lets a command call a secured cluster by reading a server's configuration file. The command uses that
+ * server's certificates and administrator credentials.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,7 +33,7 @@ export function securityIn(file: string): Security {
   };
 }
 
-/** Empty for an open cluster, and for one that has never run. */
+/** Returns no settings if the cluster is not secured, or has never run. */
 export function localSecurity(folder: StateFolder): Security {
   const nameServer = folder.findDesired()?.processes.find(({ role }) => role === 'nameserver');
   const file = nameServer?.files.find(({ path }) => path.endsWith('.conf'))?.path;

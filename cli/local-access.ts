@@ -1,4 +1,4 @@
-/** A broker and a proxy in one process decide about access in the same way. */
+/** Checks that a broker and a proxy in one process use the same access control. */
 import type { BrokerConfig } from '../broker/mod.ts';
 import type { ProxyConfig } from '../proxy/mod.ts';
 import { proxySchema } from '../proxy/mod.ts';
@@ -6,8 +6,8 @@ import { proxySchema } from '../proxy/mod.ts';
 const SWITCHES = ['authenticationEnabled', 'authorizationEnabled'] as const;
 
 /**
- * `merged` is the proxy's `own` configuration with what it takes from the broker. Earlier versions
- * started if `own` was complete by itself, so then a problem is only a warning.
+ * `own` is the proxy's own configuration, and `merged` adds the broker's settings to it. If `own` is
+ * complete by itself, problems are only warnings, because earlier versions started in that case.
  */
 export function judgeLocalProxy(
   broker: BrokerConfig,

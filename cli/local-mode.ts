@@ -20,7 +20,7 @@ type StartBroker = RoleDefinition<typeof brokerSchema.options>['start'];
 /** The proxy's settings are checked after the broker's settings have been added. */
 const uncheckedProxy = { ...proxySchema, check: () => [] };
 
-/** A `key=value` that only the proxy knows goes to the proxy, any other to the broker. */
+/** A `key=value` argument goes to the proxy if only the proxy knows the key, or else to the broker. */
 export async function runLocalMode(
   start: StartBroker,
   { proxy: proxyArguments, assignments, ...rest }: RoleArguments,
@@ -89,7 +89,7 @@ function startProxyFor(
   logNotes(runtime.log, notes);
   const isShared = (key: string): boolean => {
     if (/^tls\.server\.(?:cert|key)/.test(key)) return config['tls.server.certPath'] === '';
-    // Most gRPC clients need TLS, even if the broker has none.
+    // Do not inherit a disabled TLS mode from the broker, because most gRPC clients need TLS.
     if (key === 'tls.server.mode') return broker[key] !== 'disabled';
     if (Object.hasOwn({ ...accessOptions, ...tokenOptions }, key)) {
       return !key.endsWith('Whitelist');
@@ -100,7 +100,7 @@ function startProxyFor(
   const all = {
     ...config,
     ...Object.fromEntries(shared),
-    // The broker exports the proxy's metrics too.
+    // Turn off the proxy's exporter, because the broker exports the proxy's metrics too.
     ...(broker.metricsExporterType === 'OTLP_GRPC' && { metricsExporterType: 'DISABLE' as const }),
     namesrvAddr: broker.namesrvAddr,
     namesrvDomain: usesAddressServer(broker) ? broker.rmqAddressServerDomain : '',
@@ -113,13 +113,13 @@ function startProxyFor(
     runtime.log.warn('Settings of proxy and broker disagree', { reason });
   }
   if (all.authenticationEnabled) giveIdentity(runtime, [broker, all]);
-  // If the broker begins to refuse, the proxy must too, or clients could bypass the broker's checks.
+  // Follow the broker's live `accessLogOnly`, or clients could bypass its checks through the proxy.
   const get = (): boolean => broker.accessLogOnly;
   if (!given.has('accessLogOnly')) Object.defineProperty(all, 'accessLogOnly', { get });
   return startProxy(runtime, all);
 }
 
-/** RocketMQ needs no user of the servers in local mode. This identity is valid only in this process. */
+/** Generates a server user for this process only, because RocketMQ's local mode configures none. */
 function giveIdentity({ random }: Runtime, both: readonly (BrokerConfig | ProxyConfig)[]): void {
   if (both.some((one) => one.innerClientAuthenticationCredentials || one.serverUserPath)) return;
   const user = JSON.stringify({

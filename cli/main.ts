@@ -4,10 +4,10 @@ import { showLines } from './output.ts';
 import { isScriptLine, type RoleLine, readRoleLine } from './role-line.ts';
 import { endOnSignals } from './starting-signals.ts';
 
-/** The reader of the output, such as `head`, has read enough. */
+/** Exits quietly if the reader of the output, such as `head`, has closed the pipe. */
 function endOnBrokenPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE') throw error;
-  // Commands with work to finish have their own listener.
+  // Do not exit if the command has its own listener, because it has work to finish.
   if (process.stdout.listenerCount('error') === 1) process.exit(exitCodes.Done.code);
 }
 
@@ -39,7 +39,7 @@ try {
   } else {
     process.stderr.write(`gantry: ${showLines(explain(error))}\n`);
     process.exitCode = exitCodes[exitNameOf(error)].code;
-    // A role that failed during its start may have left something open.
+    // Exit explicitly, because a role that failed to start may have left something open.
     process.exit();
   }
 }

@@ -33,7 +33,7 @@ export async function runNameServerWithController(options: RoleArguments): Promi
     return {
       address: nameServer.address,
       registry: nameServer.registry,
-      // Clients need routes also while the controllers have no leader.
+      // Only the name server decides readiness. Clients need routes even if controllers have no leader.
       ready: () => nameServer.ready(),
       async close() {
         await controller.close();

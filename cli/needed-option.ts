@@ -1,6 +1,6 @@
 /**
- * A required option of a command. The library's own `requiredOption` reports a missing option before it
- * looks for misspelt options, although a misspelling is nearly always the reason.
+ * A required option of a command. The library's `requiredOption` is not used, because it reports a
+ * missing option before it looks for misspelt options, and a misspelling is nearly always the cause.
  */
 import type { Command, Option } from 'commander';
 

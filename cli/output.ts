@@ -46,7 +46,7 @@ export function printLog(lines: readonly PodLogLine[], withPods: boolean): void 
   for (const { pod, line } of lines) print(withPods ? `${pod} | ${line}` : line);
 }
 
-/** For a text of several lines, parts of which may come from a server or its clients. */
+/** Escapes a text of several lines, parts of which may come from a server or its clients. */
 export function showLines(text: string): string {
   return text.split('\n').map(showText).join('\n');
 }
@@ -55,15 +55,15 @@ const SPINNER = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', 
 const SPIN_MS = 80;
 
 /**
- * Shows progress on standard error: on a terminal one animated line that the next one replaces,
- * elsewhere plain lines. `end` stops the animation.
+ * Shows progress on standard error. A terminal gets one animated line that is overwritten. Other
+ * outputs get plain lines. `end` stops the animation.
  */
 export class Progress {
   readonly #isTerminal = process.stderr.isTTY;
   #turning: NodeJS.Timeout | undefined;
   #frame = 0;
 
-  /** Shows what the command waits for. Without a terminal, the text is printed once. */
+  /** Shows what the command is waiting for. Prints nothing if standard error is not a terminal. */
   wait(text: string): void {
     if (!this.#isTerminal) return;
     this.end();
@@ -75,7 +75,7 @@ export class Progress {
     this.#turning = setInterval(draw, SPIN_MS);
   }
 
-  /** Prints an event; the line stays. */
+  /** Prints a line that is not overwritten later. */
   line(text: string): void {
     this.end();
     process.stderr.write(`${showLines(text)}\n`);

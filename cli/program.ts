@@ -22,7 +22,7 @@ export function program(): Command {
     .version(ownVersion(), '-v, --version')
     .exitOverride()
     .hook('preSubcommand', async (_gantry, command) => {
-      // A plain command line of a role does not get here: see role-line.ts.
+      // This is not reached for a role's plain command line, which `role-line.ts` handles.
       const { addKeys } = await import('./role-help.ts');
       await addKeys(command);
     });
@@ -55,7 +55,7 @@ export function program(): Command {
   return gantry;
 }
 
-/** The program as `kubectl` runs it: the commands of `gantry kubernetes` alone. */
+/** The program that `kubectl gantry` runs. It has only the commands of `gantry kubernetes`. */
 export function kubectlPlugin(): Command {
   const plugin = new Command(PLUGIN)
     .description('Look after messaging clusters on Kubernetes.')

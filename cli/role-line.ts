@@ -1,7 +1,7 @@
 /**
- * Reads the plain command line of a role without the command-line library, because loading the
- * library takes a tenth of a broker's start. Any other command line is left to the library, which
- * knows help, abbreviations and errors.
+ * Reads the plain command line of a role without the command-line library, because loading the library
+ * takes a tenth of a broker's startup time. Any other command line is left to the library, which
+ * handles help, abbreviations and errors.
  */
 import type { RoleArguments } from './role.ts';
 

@@ -20,14 +20,13 @@ import { answerSignals } from './starting-signals.ts';
 
 /** The result of `startBroker`, `startNameServer` and `startOperator`. */
 export interface RunningRole {
-  /** The address it listens on, with the actual port. */
+  /** The address that the role actually listens on. */
   readonly address: Address;
-  /** Whether it is serving. */
   ready(): boolean;
-  /** What does not serve, if the role has several parts. */
+  /** If the role has several parts, names the parts that are not serving. */
   whyNotReady?(): readonly string[];
   readonly registry: MetricsRegistry;
-  /** Rejects if the role has to end without a request to stop. If absent, that never happens. */
+  /** Rejects if the role must exit on its own. Absent if that never happens. */
   readonly ended?: Promise<void>;
   close(): Promise<void>;
 }
@@ -50,18 +49,20 @@ export interface RoleDefinition<T extends Options> {
   ) => Promise<RunningRole>;
   /** The role listens only on its management port, and serves that port itself. */
   readonly managesItself?: boolean;
-  /** The role stores nothing that a bug could damage, so an unhandled rejection is contained. */
+  /**
+   * Whether the role stores nothing that a bug could damage. If so, it survives unhandled rejections.
+   */
   readonly isStateless?: boolean;
 }
 
 export interface RoleArguments extends RoleSources {
-  /** RocketMQ has no management port, so its files give all servers of a machine the same one. */
+  /** Whether to use a free management port if the default is taken. RocketMQ's files do not set one. */
   readonly mayMoveManagement?: boolean;
-  /** What the log must say about the command line. */
+  /** Notes about the command line, for the log. */
   readonly notes?: readonly Note[];
-  /** The file of a broker with a proxy, if no other file is named. */
+  /** The default configuration file of a broker that runs with a proxy. */
   readonly usualBrokerFile?: string | undefined;
-  /** For a broker: a proxy runs in the same process. */
+  /** Set if a broker runs a proxy in the same process. */
   readonly proxy?: { readonly file: string | undefined } | undefined;
 }
 
@@ -128,7 +129,7 @@ function manage(
       config.metricsExporterType === 'PROM'
         ? { host: config.metricsPromExporterHost, port: config.metricsPromExporterPort }
         : undefined,
-    // A process that answers is alive: a fatal error ends it, and a blocked event loop does not answer.
+    // Always report alive. A fatal error ends the process, and a blocked event loop cannot answer.
     live: () => [],
     ready: () => (role.ready() ? [] : (role.whyNotReady?.() ?? [NOT_READY])),
     registry: role.registry,
@@ -149,7 +150,7 @@ function logWhenReady(
       return;
     }
     log.info('Ready', { ...facts, pid: process.pid, ms: Math.round(process.uptime() * 1000) });
-    // Node writes its compile cache at a normal exit, but most roles are ended by a signal.
+    // Flush the compile cache early. Node writes it at a normal exit, but most roles end by a signal.
     clock.after(CACHE_FLUSH_MS, () => {
       // Node 20 has no such cache.
       (nodeModule as { flushCompileCache?(): void }).flushCompileCache?.();
@@ -166,7 +167,7 @@ function onSignals(
   let isStopping = false;
   answerSignals((signal) => {
     if (isStopping) {
-      // Kubernetes and systemd send their own signal after `mqshutdown`.
+      // Ignore a second SIGTERM, because Kubernetes and systemd send their own after `mqshutdown`.
       if (isFromScript && signal === 'SIGTERM') return;
       log.warn('Stopped at once, at the second signal', { signal });
       process.exit(exitCodes.Failed.code);
@@ -176,7 +177,7 @@ function onSignals(
   });
 }
 
-/** A bug that is not contained ends the process. Kubernetes, the supervisor and the replicas can handle that. */
+/** Ends the process on a bug that is not contained. Kubernetes, the supervisor and replicas recover. */
 function endOnBugs({ internalErrors, log }: Runtime, isStateless: boolean): void {
   const end = (error: unknown): void => {
     log.error('Ended by an error that nobody expected', { error });

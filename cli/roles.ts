@@ -22,7 +22,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   container: runContainer,
   proxy: async (options) => {
     const { isLocalMode, proxySchema, startProxy } = await import('../proxy/mod.ts');
-    // Each mode checks the whole configuration later.
+    // Skip the checks here, because each mode checks the whole configuration later.
     const { config } = configuration({ ...proxySchema, check: () => [] }, options);
     if (isLocalMode(config)) {
       await runBroker({ ...options, file: undefined, proxy: { file: options.file } });
@@ -75,7 +75,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   },
 };
 
-/** A broker makes few objects. With the smallest size, transactions are a sixth slower. */
+/** A small young heap is enough for a broker. But the minimum size slows transactions by a sixth. */
 const BROKER_YOUNG_MIB = 3;
 
 async function runBroker(options: RoleArguments): Promise<void> {
@@ -92,7 +92,7 @@ async function runContainer(options: RoleArguments): Promise<void> {
   const { containerSchema, startContainer } = await import('../container/mod.ts');
   const { openThreadedBroker: openBroker } = await import('./container/threaded-broker.ts');
   const { loadNativeCrc32 } = await import('../protocol/mod.ts');
-  // Otherwise the library would be unloaded when the last thread that uses it ends.
+  // Load the library in the main thread, or it is unloaded when the last thread that uses it ends.
   loadNativeCrc32();
   await runRole(
     {
@@ -107,7 +107,7 @@ async function runContainer(options: RoleArguments): Promise<void> {
   );
 }
 
-/** Sets up V8 for a role through which messages pass. */
+/** Wraps `start` to tune V8 for a role that carries message traffic. */
 function tuned<Rest extends unknown[], Role>(
   start: (runtime: Runtime, ...rest: Rest) => Role,
   youngMiB?: number,
@@ -120,15 +120,15 @@ function tuned<Rest extends unknown[], Role>(
 }
 
 /**
- * A send passes more small functions than V8 inlines by default; this saves 4 % of its time. Call it
- * after the code is loaded, because the compile cache is valid only with unchanged flags.
+ * Raises V8's inlining limit, because a send calls many small functions. This saves 4 % of a send's
+ * time. Call this after the code is loaded, because changed flags invalidate the compile cache.
  */
 function inlineMore(): void {
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=2500');
 }
 
-/** Each reading of a cluster replaces the previous one. By default V8 would keep room for four. */
+/** Makes V8 collect garbage earlier. By default its heap could hold four snapshots of a cluster. */
 function collectEarlier(): void {
   process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=40');
 }

@@ -1,7 +1,7 @@
 /**
- * Handles signals to a role that is still starting. The first process of a container gets only
- * signals that it has a handler for; without one, a pod deleted during its start would stay until
- * its grace period ends. A starting role has not promised anything yet, so the process ends at
+ * Handles signals to a role that is still starting. The first process of a container gets only the
+ * signals that it has a handler for. Without a handler, a pod that is deleted while it starts would
+ * stay until its grace period ends. A starting role has nothing to finish, so the process exits at
  * once.
  */
 import { exitCodes } from '../command/mod.ts';
@@ -12,7 +12,7 @@ export function endOnSignals(): void {
   for (const signal of signals) process.on(signal, end);
 }
 
-/** From now on `answer` stops the process in order. */
+/** Replaces the immediate exit with `answer`, which shuts the process down cleanly. */
 export function answerSignals(answer: (signal: NodeJS.Signals) => void): void {
   // Add the new handler first: without a handler, Node drops a signal that has just arrived.
   for (const signal of signals) process.on(signal, answer);

@@ -9,7 +9,7 @@ import type { Order } from './tier-threads.ts';
 
 /** With this niceness, the thread gets a tenth of a core that it shares with a busy thread. */
 const NICENESS = 10;
-/** The pause after each slice of a slowed thread. A slice takes less than a millisecond. */
+/** The pause after each slice of work while the thread is throttled. A slice takes under 1 ms. */
 const PAUSE_MS = 3;
 
 let isSlow = false;
@@ -29,7 +29,7 @@ parentPort?.on('message', (order: Order) => {
   else void run(order);
 });
 
-/** After a failure, the next job tries again. */
+/** Opens the bucket once. If that fails, the next job tries again. */
 function open(): Promise<Bucket> {
   bucket ??= openBucket(runtime, workerData as BucketSettings, stopping.signal);
   bucket.catch(() => (bucket = undefined));
@@ -44,7 +44,7 @@ async function run(order: Exclude<Order, string>): Promise<void> {
   parentPort?.postMessage([order.id, outcome], moved);
 }
 
-/** Only Linux has a priority for each thread. A process with a lower priority may not raise it. */
+/** Only Linux has per-thread priorities. A priority that is already lower cannot be raised. */
 function lowerPriority(): void {
   if (process.platform === 'linux' && getPriority() < NICENESS) setPriority(NICENESS);
 }

@@ -9,7 +9,7 @@ export function explainUsageErrors(command: Command, words: readonly string[] = 
   const what = command.commands.length > 0 ? 'shows all commands' : 'says what it takes';
   command
     .showHelpAfterError(`(${typed} --help ${what})`)
-    // The library suggests words that are not similar: see `suggestion`.
+    // Turn off the library's suggestions, which are often far off. `suggestion` replaces them.
     .showSuggestionAfterError(false)
     .configureOutput({
       outputError: (text, write) => write(explained(text, command)),

@@ -13,7 +13,7 @@ export function limitYoungHeap(clock: Clock, enoughMiB = 6): void {
   const flags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
   if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
   let mayGrow = true;
-  // Checked repeatedly, because V8 shrinks the space of an idle process.
+  // Check repeatedly, because V8 shrinks the young generation of an idle process.
   clock.every(CHECK_MS, () => {
     const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8');
     const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');

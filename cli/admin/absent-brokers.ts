@@ -4,7 +4,6 @@ import { CommandError, type HintCluster, hint } from '../../command/mod.ts';
 import { type ClusterStatus, clustersOf, findSupervisor } from '../../local/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 
-/** The cluster that a command is for. */
 export interface TargetCluster {
   /** The name servers, host:port. */
   readonly addresses: readonly string[];
@@ -12,7 +11,7 @@ export interface TargetCluster {
   readonly state: string;
 }
 
-/** A sentence for the user; undefined unless a broker is known to be missing. */
+/** Returns a sentence for the user if a broker is known to be missing. */
 export async function findAbsence(
   runtime: Runtime,
   target: TargetCluster,
@@ -21,7 +20,7 @@ export async function findAbsence(
   return stopped ?? (await findEmpty(runtime, target).catch(withoutAnswer));
 }
 
-/** While no broker runs, "not found" says nothing about a group, a message or a user. */
+/** Turns "not found" into "unreachable" if no broker runs, because the item may well exist. */
 export async function doubtNotFound(
   error: unknown,
   runtime: Runtime,
@@ -39,7 +38,7 @@ function withoutAnswer(error: unknown): undefined {
   throw error;
 }
 
-/** Local clusters know which brokers should be running. */
+/** Finds stopped brokers of a local cluster, whose state says which brokers should be running. */
 async function findStopped({ addresses, state }: TargetCluster): Promise<string | undefined> {
   for (const folder of clustersOf(state)) {
     const served = folder.findDesired()?.nameServers ?? [];

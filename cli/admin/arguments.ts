@@ -19,7 +19,7 @@ export function secondsMs(text: string): number {
   throw new InvalidArgumentError('Expected seconds, more than 0 and at most 86400.');
 }
 
-/** Like `secondsMs`, without an upper limit: the broker checks that. */
+/** Like `secondsMs`, but without an upper limit, because the broker checks the limit. */
 export function delayArgument(text: string): number {
   const ms = Math.ceil(Number(text) * 1000);
   if (ms > 0 && Number.isSafeInteger(ms)) return ms;
@@ -62,7 +62,7 @@ export function oneMore(text: string, before: readonly string[] = []): readonly 
   return [...before, text];
 }
 
-/** `first`, `last` or a time. */
+/** Parses `first`, `last` or a time. */
 export function startFrom(text: string): StartFrom {
   if (text === 'first' || text === 'last') return text;
   const time = parseTime(text);
@@ -72,7 +72,6 @@ export function startFrom(text: string): StartFrom {
   );
 }
 
-/** A time, as `parseTime` reads it. */
 export function timeArgument(text: string): Date {
   const time = parseTime(text);
   if (time !== undefined) return time;
@@ -81,7 +80,7 @@ export function timeArgument(text: string): Date {
   );
 }
 
-/** `broker-a:3`, or `3`. */
+/** Parses a queue, such as `broker-a:3` or just `3`. */
 export function queueArgument(text: string): QueueSelection {
   const match = /^(?:(.+):)?(\d{1,9})$/.exec(text);
   if (match !== null) return { brokerName: match[1], queueId: Number(match[2]) };

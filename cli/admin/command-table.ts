@@ -58,7 +58,7 @@ interface CommandGroup {
 /** The subcommands of a command, by name. */
 export type CommandTable = Readonly<Record<string, CommandRow | CommandGroup>>;
 
-/** A row. The keys of arguments and options are the names under which `run` gets the values. */
+/** Declares a command. `run` gets each argument and option under the key that it has in the row. */
 export function command<A extends Rows, O extends Rows>(row: {
   readonly doc: string;
   readonly arguments?: A & Readonly<Record<string, ArgumentRow<unknown>>>;
@@ -114,7 +114,7 @@ export function argument(name: string, doc: string): ArgumentRow<string> {
   return { name, doc };
 }
 
-/** An argument that may be missing, or stand for several values. */
+/** An argument that is optional, or that takes several values. */
 export function argumentOf<T>(
   name: string,
   doc: string,

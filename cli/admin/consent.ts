@@ -9,7 +9,7 @@ export async function requireConsent(what: string): Promise<void> {
   }
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   const upper = what.charAt(0).toUpperCase() + what.slice(1);
-  // Ctrl-C and Ctrl-D count as a no.
+  // Ctrl-C and Ctrl-D count as "no".
   const answer = await lines.question(`${upper}? Type yes: `).catch(() => '');
   lines.close();
   if (answer.trim() !== 'yes') throw new CommandError('Interrupted', 'Nothing was changed');

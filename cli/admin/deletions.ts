@@ -12,7 +12,7 @@ interface Deletion<Preview> {
   ) => Promise<{ readonly json: object; readonly text: string }>;
 }
 
-/** As JSON, prints an object for one name and a list for several names. */
+/** In JSON form, prints an object if one name was given, and a list if several were given. */
 export async function deleteEach<Preview>(
   invocation: Invocation,
   given: string | readonly string[],

@@ -5,7 +5,7 @@ import { showLines } from '../output.ts';
 import { withConnection } from './connection.ts';
 import type { Invocation } from './invocation.ts';
 
-/** There is only one reading, so slow servers get more time than a dashboard gives them. */
+/** Slow servers get more time than in the dashboard, because this command asks only once. */
 const WAIT_MS = 4000;
 const INDENT = 'critical  '.length;
 

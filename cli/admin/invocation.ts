@@ -13,10 +13,10 @@ export interface Invocation {
   print(text: string): void;
   /** Prints remarks for the user to standard error. */
   note(text: string): void;
-  /** Says what the command waits for. Shown while nothing is printed. */
+  /** Shows what the command is waiting for, as long as nothing else is printed. */
   wait(text: string): void;
   /** Clears what `wait` shows, before a question or at the end. */
   stopWaiting(): void;
-  /** After this call, the first Ctrl-C aborts the signal. Until then, Ctrl-C ends the process. */
+  /** Returns a signal that the next Ctrl-C aborts. Before this is called, Ctrl-C ends the process. */
   interruption(): AbortSignal;
 }

@@ -23,13 +23,13 @@ export interface ConnectionOptions extends NameServerOptions {
   /** PEM files of a client certificate. */
   readonly certificate?: string;
   readonly certificateKey?: string;
-  /** The file of a server, whose TLS settings and administrator are used. */
+  /** A server's configuration file. The command uses its TLS settings and administrator credentials. */
   readonly connectAs?: string;
   /** Repeats the command at this interval in milliseconds; `true` for the default interval. */
   readonly watch?: number | true;
 }
 
-/** After this time without output, shows again what the command waits for. */
+/** After this time without output, the waiting message is shown again. */
 const QUIET_MS = 250;
 
 export async function invoke(
@@ -68,7 +68,7 @@ export async function invoke(
   } finally {
     invocation.stopWaiting();
   }
-  // A broker that hangs would keep its closed connection open, and this process alive, for seconds.
+  // Exit explicitly, because a hanging broker could keep a connection and this process alive.
   process.stdout.write('', () => process.exit());
 }
 
@@ -102,7 +102,7 @@ class TerminalInvocation implements Invocation {
     );
     this.runtime = tls === undefined ? signing : withTls(signing, tls);
     process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-      // The reader of the output, such as `head`, has read enough.
+      // EPIPE means that the reader of the output, such as `head`, has read enough.
       if (error.code !== 'EPIPE') throw error;
       this.#interrupted.abort();
     });
@@ -147,7 +147,7 @@ class TerminalInvocation implements Invocation {
   }
 }
 
-/** A local cluster belongs to the user of the command, who is its administrator. */
+/** Chooses the TLS settings and credentials. For a local cluster, the user is the administrator. */
 function securityOf(
   nameServers: readonly string[],
   { certificate, certificateKey: key = certificate, connectAs, tls, state }: ConnectionOptions,
@@ -166,7 +166,7 @@ function securityOf(
   return { ...security, tls: { ...security.tls, certificateFile: certificate, keyFile: key } };
 }
 
-/** Credentials come from variables, because other users of the machine can see a process's arguments. */
+/** Reads credentials from the environment, because other users can see a process's arguments. */
 function signedIn(runtime: Runtime, { certificate }: ConnectionOptions): Runtime {
   const { GANTRY_ACCESS_KEY: accessKey, GANTRY_SECRET_KEY: secretKey } = process.env;
   const tokenFile = process.env['GANTRY_TOKEN_FILE'] || undefined;

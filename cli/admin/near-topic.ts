@@ -2,7 +2,7 @@
 import { connect, findSimilarTopic } from '../../admin/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 
-/** `error` says that a topic is missing, and quotes its name. */
+/** `error` must be an error about a missing topic that quotes the topic's name. */
 export async function findNearTopic(
   runtime: Runtime,
   nameServers: readonly string[],

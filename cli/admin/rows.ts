@@ -6,7 +6,7 @@ import type { Invocation } from './invocation.ts';
 /** How many rows a list shows without `--count`. */
 export const DEFAULT_ROWS = 20;
 
-/** Functions that make the cells, by heading. */
+/** Maps each column heading to the function that formats its cells. */
 export type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
 
 export function rowsText<Row extends object>(
@@ -33,8 +33,8 @@ export function showYesOrNo(value: boolean): string {
 }
 
 /**
- * Prints rows as they arrive; as JSON, one per line. A column is as wide as its widest cell so far,
- * so that similar rows stay aligned.
+ * Prints rows as they arrive. In JSON form, each row is one line. In a table, a column is as wide as
+ * its widest cell so far, so that similar rows stay aligned.
  */
 export class RowStream<Row extends object> {
   readonly #invocation: Pick<Invocation, 'form' | 'print'>;

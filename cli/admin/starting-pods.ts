@@ -45,7 +45,7 @@ async function startingPodsOf(folder: StateFolder): Promise<string[]> {
     const status = await (await findSupervisor(folder))?.ask({ want: 'status' });
     return (status?.pods ?? []).filter((pod) => pod.state === 'starting').map(({ name }) => name);
   } catch (error) {
-    // The cluster is going down: the command will notice that itself.
+    // Ignore a cluster that is going down, because the command itself will notice that.
     if (error instanceof CommandError) return [];
     throw error;
   }

@@ -10,20 +10,20 @@ const TIME =
   /^(\d{4})-(\d\d)(?:-(\d\d)(?:[T #]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:[.:](\d{1,3})\d*)?)?)?)?\s*(Z|[+-]\d\d(?::?\d\d)?)?$/i;
 
 const MINUTE_MS = 60_000;
-/** A day before the last time that a `Date` can hold, so that every zone can show it. */
+/** One day before the largest `Date`, so that the time can be shown in every time zone. */
 const TIMESTAMP_MAX = 8.64e15 - 24 * 60 * MINUTE_MS;
 
 /** Accepts milliseconds since 1970, or a date with optional time and zone; otherwise undefined. */
 export function parseTime(text: string, timeZone?: string): Date | undefined {
   if (/^\d{9,}$/.test(text)) return valid(new Date(Number(text)));
   const match = TIME.exec(text.trim());
-  // JavaScript reads the other forms that it knows as local time too, except a year alone.
+  // Leave other formats to `Date`, which reads them as local time. A bare year it would read as UTC.
   if (match === null) return valid(new Date(/^\d{4}$/.test(text) ? `${text}-01-01T00:00` : text));
   const [, year, month, day = '01', hour = '00', minute = '00', second = '00', fraction = ''] =
     match;
   const date = `${year}-${month}-${day}`;
   const asUtc = new Date(`${date}T${hour}:${minute}:${second}.${fraction.padEnd(3, '0')}Z`);
-  // JavaScript would read the 31st of a shorter month as a day of the next month.
+  // Refuse days that do not exist, such as April 31, which JavaScript would move to the next month.
   if (valid(asUtc)?.toISOString().startsWith(date) !== true) return undefined;
   const zone = match[8];
   return zone === undefined
@@ -51,7 +51,7 @@ export function showTimes(count: number): string {
 /** Converts a local time of the zone, given as if it were UTC, to a timestamp. */
 function fromLocal(local: number, timeZone: string | undefined): number {
   const guess = local - offsetMinutes(local, timeZone) * MINUTE_MS;
-  // Near a change of daylight saving time, the offset at `guess` may be different.
+  // Use the offset at `guess`, because it may differ near a change of daylight saving time.
   return local - offsetMinutes(guess, timeZone) * MINUTE_MS;
 }
 

@@ -8,7 +8,6 @@ import { showTime } from './times.ts';
 
 export const PERIOD_MS = 2000;
 
-/** The terminal that shows the answers. */
 export interface Screen {
   /** The height in lines; undefined if the cursor cannot be moved. */
   readonly rows: number | undefined;
@@ -42,7 +41,7 @@ export async function watch(
     const answer = body(collecting(invocation, lines, round === 0)).catch(
       async (error: unknown) => {
         if (round === 0 || error instanceof AssertionError) throw error;
-        // The user may be watching a restart, so an error does not end the command.
+        // Show the error and continue, because the user may be watching a restart.
         lines.splice(0, lines.length, ...(await explain(error)).split('\n'));
       },
     );
@@ -62,11 +61,11 @@ export async function watch(
     }
     await sleep(clock, periodMs, signal).catch(() => undefined);
   }
-  // The terminal has written ^C where the next prompt would begin.
+  // Start a new line, because the terminal has written ^C where the next prompt would begin.
   if (drawn > 0) screen.write('\n');
 }
 
-/** The command's output goes to `lines`; only the first round says what it waits for. */
+/** Collects the command's output in `lines`. Only the first run shows what it is waiting for. */
 function collecting(invocation: Invocation, lines: string[], isFirst: boolean): Invocation {
   const collect = (text: string): void => {
     lines.push(...text.split('\n'));
@@ -95,8 +94,8 @@ function fitting(lines: readonly string[], { rows = 0 }: Screen): string[] {
 }
 
 /**
- * Writes the lines over the `before` lines above the cursor. Long lines are cut by the terminal
- * itself, so that each takes one line.
+ * Overwrites the previous output, which is `before` lines high. The terminal cuts long lines instead of
+ * wrapping them.
  */
 function redrawn(lines: readonly string[], before: number): string {
   const up = before === 0 ? '' : `\u001b[${before}A`;

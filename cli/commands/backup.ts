@@ -14,7 +14,7 @@ import type { Disk } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { print } from '../output.ts';
 
-/** As in `manifest/role-files/security.ts`, which is too much to load beside a running broker. */
+/** Repeats a path from `manifest/role-files/security.ts`, which is too big to load beside a broker. */
 export const KEYS_OF_POD = '/etc/gantry-encryption/keys';
 
 interface KeyFlags {
@@ -25,11 +25,11 @@ export async function backup(store: string, flags: KeyFlags): Promise<void> {
   if (process.stdout.isTTY) {
     throw new CommandError('Usage', 'Cannot write a backup to a terminal: add `> backup.tar`');
   }
-  // If the reader closes the pipe early, `written` rejects with the error.
+  // Ignore the event, because `written` rejects with the same error if the pipe is closed early.
   process.stdout.on('error', () => undefined);
   const { disk, random } = nodeRuntime();
   const key = keysOf(disk, flags).chooseForBackup(keyIdsOfStore(disk, resolve(store)));
-  // The shell has created the file with its own permissions, and a backup contains passwords.
+  // Restrict the permissions that the shell gave the file, because a backup contains passwords.
   disk.makePrivate?.('/dev/stdout');
   const archive = backUp(disk, resolve(store));
   for (const part of key ? encryptArchive(archive, key, random) : archive) await written(part);

@@ -6,7 +6,7 @@ export interface UpArguments {
   readonly file?: string | undefined;
   readonly name?: string | undefined;
   readonly state: string;
-  /** With two sites: the name by which other commands know this site. */
+  /** If there are two sites, the name by which other commands know this site. */
   readonly site?: string | undefined;
 }
 

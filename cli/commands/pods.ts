@@ -36,7 +36,7 @@ export async function changePod(
   print(`${pod} ${outcomes[want]}`);
 }
 
-/** A name server starts without routes. Names the brokers that have not registered with it yet. */
+/** Names the brokers that have not yet registered with a name server that has just started. */
 async function unregisteredNote(
   { pods }: ClusterStatus,
   pod: string,

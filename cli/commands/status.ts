@@ -26,7 +26,7 @@ export async function status({ name, state, output }: StatusOptions): Promise<vo
   const chosen = name === undefined ? clustersOf(state) : [];
   const running = chosen.filter((folder) => folder.findRunning() !== undefined);
   const several = running.length > 0 ? running : chosen;
-  // Refuses an unknown name. If there is no cluster, says how to start one.
+  // `requireCluster` refuses an unknown name. If there is no cluster, it says how to start one.
   const folders = several.length > 1 ? several : [requireCluster(state, name)];
   for (const [index, folder] of folders.entries()) {
     if (index > 0 && output === 'table') print('');

@@ -1,7 +1,7 @@
 /**
- * The program of a broker's thread in a container. It does for the thread what `role.ts` does for a
- * process. Here `process.exit` ends only the thread: after a bug none of the broker's code runs any
- * more, and its next start recovers the store as after a crash.
+ * The program of a broker's thread in a broker container. It does for the thread what `role.ts` does
+ * for a process. Here `process.exit` ends only the thread. So after a bug, none of the broker's code
+ * runs, and the broker's next start recovers the store as after a crash.
  */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -84,14 +84,14 @@ function serve(): void {
   };
   let lastOrder = Promise.resolve();
   parentPort?.on('message', (order: Order) => {
-    // A scrape does not wait for a start.
+    // Answer a metrics scrape at once, even while the broker is still starting.
     if (order.kind === 'printMetrics') void reportMetrics(machine, broker);
     else lastOrder = lastOrder.then(() => obey(order));
   });
   report({ kind: 'opened', facts });
 }
 
-/** A request may name any path, also a device or a pipe that never ends. */
+/** Accepts only a small regular file, because a request may name a device or an endless pipe. */
 function requireSmallFile(): void {
   const facts = statSync(file, { throwIfNoEntry: false });
   if (facts === undefined || (facts.isFile() && facts.size <= FILE_BYTES_MAX)) return;
@@ -109,7 +109,7 @@ function factsOf(config: BrokerConfig): BrokerFacts {
   };
 }
 
-/** A configured master has the id 0. A DLedger broker has the number in its `dLegerSelfId`. */
+/** A configured master has the id 0. A DLedger broker takes its id from `dLegerSelfId`. */
 function identityOf(config: BrokerConfig): BrokerIdentity {
   const { brokerClusterName: clusterName, brokerName } = config;
   if (config.enableDLegerCommitLog) {
@@ -119,7 +119,7 @@ function identityOf(config: BrokerConfig): BrokerIdentity {
   return { clusterName, brokerName, brokerId: isMaster ? 0 : config.brokerId };
 }
 
-/** A broker derives its limits from the machine, which it shares with the other brokers. */
+/** Gives a broker only its share of the machine, because it derives its limits from the machine. */
 function partOf(machine: Runtime, parts: number): Runtime {
   const { disk } = machine;
   const memoryBytes = Math.floor(disk.memoryBytes / parts);

@@ -7,8 +7,8 @@ export interface ThreadData {
   readonly file: string;
   readonly inherited: Inherited;
   /**
-   * Shared memory: `process.hrtime` when the broker last found itself ready; 0 if it is not ready. A
-   * thread that is blocked stops renewing this time.
+   * In shared memory: the `process.hrtime` at which the broker last found itself ready, or 0 if it is
+   * not ready. A blocked thread stops updating this time.
    */
   readonly readyAtNs: BigInt64Array;
   /** Shared memory: how often the broker has checked whether it is ready. */
@@ -21,7 +21,7 @@ export type Order =
   | { readonly kind: 'printMetrics' }
   | { readonly kind: 'close' };
 
-/** An error as it is sent between threads, where real errors lose their class and members. */
+/** An error as plain data, because errors lose their class and fields when sent between threads. */
 export interface ThreadFailure {
   readonly kind: 'failed';
   readonly name: string;

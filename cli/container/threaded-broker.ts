@@ -1,6 +1,6 @@
 /**
- * Runs a broker of a container on a thread of its own; this is the side of the main thread. When a
- * thread ends, in whatever way, Node closes its sockets, its files and so the lock of its store.
+ * Runs a broker of a container on its own thread. This file is the main thread's side. However the
+ * thread ends, Node closes its sockets and files, which also releases the lock on its store.
  */
 import { resolve as resolvePath } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -10,11 +10,11 @@ import type { Order, Report, ThreadData, ThreadFailure } from './thread-messages
 
 /** In a build, this file is in `parts/`, and the thread's file is an entry (tools/build.ts). */
 const PROGRAM = import.meta.url.endsWith('.ts') ? './broker-thread.ts' : '../broker-thread.js';
-/** Three times the size at which `young-heap.ts` holds the half spaces of a process. */
+/** Three times the semi-space size that `young-heap.ts` allows a process. */
 const YOUNG_HEAP_MIB = 24;
 /** A broker whose thread has been blocked for this long is not ready. */
 const BLOCKED_NS = 10_000_000_000n;
-/** A scrape leaves out a broker that takes longer than this. */
+/** A metrics scrape omits a broker that takes longer than this to answer. */
 const METRICS_TIMEOUT_MS = 5000;
 
 export async function openThreadedBroker(
@@ -114,7 +114,7 @@ class BrokerThread {
       this.#waiting.get(report.kind)?.resolve(report);
       this.#waiting.delete(report.kind);
     });
-    // Errors that the thread cannot report itself, such as a full heap.
+    // Catch the errors that the thread cannot report itself, such as a full heap.
     this.#worker.on('error', (error: Error) => {
       this.#error ??= error;
     });
@@ -137,7 +137,7 @@ class BrokerThread {
     void this.#worker.terminate();
   }
 
-  /** The next report of this kind. Rejects when the thread is gone. */
+  /** Waits for the next report of this kind. Rejects if the thread has ended. */
   next<Kind extends Report['kind']>(kind: Kind): Promise<Extract<Report, { kind: Kind }>> {
     if (this.#hasEnded) return Promise.reject(this.#whyEnded());
     const report = Promise.withResolvers<Report>();

@@ -1,6 +1,6 @@
 /**
- * `kubectl gantry admin`: runs `gantry admin` in a pod of the cluster, where all addresses of its
- * brokers are known, with the terminal and the exit code of the user.
+ * `kubectl gantry admin`: runs `gantry admin` in a pod of the cluster, where all broker addresses can
+ * be reached. It connects the user's terminal, and passes on the exit code.
  */
 import { Command } from 'commander';
 import { CommandError } from '../../command/mod.ts';
@@ -44,7 +44,7 @@ export async function admin(
     ? ['--connect-as', `${CONFIG_FOLDER}/${SERVER_FILES.get(containerOf(pod))}`]
     : [];
   const command = ['gantry', 'admin', ...withNameServers(words, nameServersOf(cluster), more)];
-  // If only one of input and output is a terminal, the other would get the wrong line ends.
+  // Ask for a TTY only if input and output are both terminals, or line endings would be wrong.
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const flags = [...(isTerminal ? ['--tty'] : []), '--stdin', `--container=${containerOf(pod)}`];
   const args = ['exec', ...flags, pod.metadata.name, '--', ...command];
@@ -55,7 +55,7 @@ export async function admin(
   process.exitCode = await exitOf(child);
 }
 
-/** Name servers first: a broker has other work to do. */
+/** Picks a ready pod. Prefers a name server, because brokers are busy with other work. */
 function requirePod(pods: readonly PodObject[], hint: string): PodObject {
   const ready = pods.filter(isReady);
   const pod = ready.find((one) => containerOf(one) === 'nameserver') ?? ready[0];

@@ -35,7 +35,7 @@ export async function restart(kubectl: Kubectl, name: string, options: WaitOptio
   await waitUntilDone(() => fetchRestartProgress(kubectl, name), options);
 }
 
-/** Components are annotated too: the annotation of a cluster only stops changes of their specs. */
+/** Also annotates the components, because pausing the cluster only stops changes to their specs. */
 export async function setPaused(kubectl: Kubectl, name: string, isPaused: boolean): Promise<void> {
   const live = await requireCluster(kubectl, name);
   const change = `${annotations.paused.name}${isPaused ? '=true' : '-'}`;
@@ -111,7 +111,7 @@ async function cancelDrain(kubectl: Kubectl, live: LiveCluster, state: SetState)
   if (last === undefined) {
     throw new CommandError('NotFound', `No group of ${set.metadata.name} is being removed`);
   }
-  // All groups with a lower index return too.
+  // All leaving groups with a lower index come back too.
   const leaving = [...histories, ...state.leaving].filter(({ index }) => index <= last.index);
   const groups = last.index + 1 - (set.spec.retire ?? []).filter((one) => one < last.index).length;
   await kubectl.run(scaling(live, state, groups));
@@ -125,7 +125,7 @@ function cancelling(kubectl: Kubectl, { cluster }: LiveCluster, { index }: SetSt
   return kubectl.hint(`drain ${cluster.metadata.name} ${set} --cancel`);
 }
 
-/** The file that the cluster was made from still has the former number. */
+/** Reminds the user to update the manifest file, which still has the old number of groups. */
 function reminder({ cluster }: LiveCluster, { index }: SetState, groups: number): string {
   const path = `brokerSets[${cluster.spec.brokerSets[index]?.name}].groups`;
   return `Write ${groups} to ${path} in your manifest too: applying the old one would undo this`;

@@ -13,7 +13,7 @@ const LINES_MAX = 1_000_000;
 
 /** `kubernetes` is the parent command or program. */
 export function addKubernetes(kubernetes: Command): void {
-  // Otherwise the options after `admin` would be read here.
+  // Use positional options, so that the options after `admin` are not parsed here.
   withKubectlOptions(kubernetes).enablePositionalOptions();
   addStatus(kubernetes);
   addChanges(kubernetes);
@@ -22,7 +22,7 @@ export function addKubernetes(kubernetes: Command): void {
   addStorageVersion(kubernetes);
 }
 
-/** Adds the options that select a Kubernetes and a namespace; they may also precede the command. */
+/** Adds the options that select the Kubernetes cluster and namespace. They may precede the command. */
 function withKubectlOptions(command: Command): Command {
   return command
     .option('-n, --namespace <namespace>', 'of the cluster; without it that of the context')

@@ -85,7 +85,9 @@ function section(heading: string, text: string | null): string {
   return `${heading}:\n${text.replaceAll(/^/gm, '  ')}`;
 }
 
-/** Avoids repeats: one problem often makes a cluster not ready, needs a person and holds up work. */
+/**
+ * Drops the lines that are already in `shown`, because one problem often appears in several sections.
+ */
 function without(text: string | null, shown: string): string {
   const lines = text?.split('\n') ?? [];
   return lines.filter((line) => !shown.includes(line)).join('\n');

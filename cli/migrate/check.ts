@@ -25,12 +25,12 @@ export interface CheckFlags extends LocalSources, Omit<ConnectionOptions, 'state
 export async function check(flags: CheckFlags): Promise<void> {
   const { nameserver, configFile, file, store } = flags;
   const sources = [nameserver, configFile, file].filter((one) => one !== undefined);
-  // With two sources, each broker would be counted twice.
+  // Allow only one source, because two sources would count each broker twice.
   if (sources.length > 1 || (sources.length === 0 && store === undefined)) {
     const expected = 'one of -n, -c and -f, or --store, which also goes with each of them';
     throw new CommandError('Usage', `Cannot tell what to check: expected ${expected}`);
   }
-  // The servers do not have the variables of this shell.
+  // Use an empty environment, because the servers do not have the variables of this shell.
   const machine = { disk: nodeDisk, host: { ...thisHost(), environment: {} } };
   const survey = new Survey();
   if (nameserver === undefined) {

@@ -1,4 +1,4 @@
-/** The usual health checks of Compose files for RocketMQ, without the programs that they name. */
+/** Emulates the usual health checks in RocketMQ Compose files, without the programs that they call. */
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { CommandError, DEFAULT_STATE } from '../../command/mod.ts';

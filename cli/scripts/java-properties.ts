@@ -1,4 +1,4 @@
-/** The `-Dname=value` that RocketMQ's server would get. */
+/** Collects the Java properties (`-Dname=value`) that RocketMQ's server would get. */
 import { existsSync } from 'node:fs';
 import { CommandError } from '../../command/mod.ts';
 import { readBytes } from '../configuration.ts';
@@ -25,7 +25,10 @@ export function javaProperties(
   return new Map(Array.from(matches, ([, name = '', value = '']) => [name, value]));
 }
 
-/** RocketMQ's guide turns on TLS by an edit of these scripts. Only a shell could tell their values. */
+/**
+ * Throws if `runbroker.sh` or `runserver.sh` sets important properties that are not given. RocketMQ's
+ * guide turns on TLS by editing these scripts, and only a shell could work out the values.
+ */
 export function requirePropertiesOfScript(
   role: string,
   release: string | undefined,

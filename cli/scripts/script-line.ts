@@ -7,7 +7,7 @@ import { CommandError } from '../../command/mod.ts';
 import { withoutPasswords } from '../../config/mod.ts';
 import { commandOf, noShell } from './shell-line.ts';
 
-/** What a flag stands for: a file, a switch, or the option of that name. */
+/** What a flag stands for: a file, a switch, or the configuration option with the given name. */
 type Meaning =
   | 'file'
   | 'proxyFile'
@@ -87,7 +87,7 @@ export function readScriptLine(line: readonly string[]): ScriptLine {
   return { role: script.role, file, proxyFile, hasProxy: hasProxy !== undefined, assignments };
 }
 
-/** RocketMQ's scripts split their arguments again, so `["mqbroker", "-c broker.conf"]` works. */
+/** Splits arguments again, as RocketMQ's scripts do, so that `["mqbroker", "-c broker.conf"]` works. */
 function splitFlags(word: string, { flags }: Script): string[] {
   const parts = word.trim().split(/\s+/);
   return parts.some((part) => Object.hasOwn(flags, part)) ? parts : [word];

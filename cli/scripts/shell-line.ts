@@ -1,6 +1,6 @@
 /**
- * Finds the one command in a line for a shell. The image has no shell: its `sh` is `gantry`. Words
- * that only say how a command runs, such as `nohup`, `> log` and `&`, are dropped.
+ * Extracts the single command from a shell command line. The image has no shell: its `sh` is `gantry`.
+ * Words that only say how a command runs, such as `nohup`, `> log` and `&`, are dropped.
  */
 import { basename } from 'node:path';
 import { CommandError } from '../../command/mod.ts';
@@ -11,15 +11,15 @@ const TOKEN =
   /(\d?[<>]&[\d-]|[\d&]?(?:>>|<>|[<>])|&&|\|\||[;&|\n])|(?:'[^']*'|"[^"$`\\]*"|[\w./:=,@%+-])+|(\S)/g;
 const REDIRECTION = /^[\d&]?(?:>>|<>|[<>])(.*)$/;
 const SEPARATORS = ['&&', '||', ';', '&', '\n'];
-/** Servers wait for each other anyway. */
+/** Matches a leading `sleep`. It is dropped, because servers wait for each other anyway. */
 const FIRST_SLEEP = /^sleep \d+s? *(?:&&|;|\n)/;
 const LAST_EXIT = /\|\| *exit 1$/;
 
-/** The words of the command. A pipe and a path in `/dev/tcp` stay, for health checks. */
+/** Returns the words of the command. Keeps a pipe and a `/dev/tcp` path, which health checks use. */
 export function commandOf(line: readonly string[]): readonly string[] {
   let words = line;
   for (let depth = 0; depth < DEPTH_MAX; depth++) words = unwrap(words);
-  // The user may want the output of `gantry` in that file, so the redirection is not dropped.
+  // Refuse the redirection instead of dropping it, because the user may want the output in that file.
   if (basename(words[0] ?? '') === 'gantry' && /[<>] (?!\/dev\/null)/.test(words.join(' '))) {
     throw noShell(words.join(' '));
   }

@@ -1,9 +1,9 @@
 /**
- * Gives a role that is started like one of RocketMQ's scripts the folders and the Java properties that
- * it would have there, so that it finds the same files and the same store.
+ * If a role is started like one of RocketMQ's scripts, gives it the folders and Java properties that
+ * RocketMQ's server would have. The role then finds the same files and the same store.
  *
- * In RocketMQ's image the home folder is `/home/rocketmq`, and commands run in `bin` of the release,
- * `rocketmq-<version>` in that folder. Our image has no release, but files may be mounted into one.
+ * In RocketMQ's image, the home folder is `/home/rocketmq`, and commands run in its subfolder
+ * `rocketmq-<version>/bin`. Our image has no such release folder, but users may mount files into one.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
@@ -24,7 +24,7 @@ const OF_BROKERS = {
   'rocketmq.namesrv.domain.subgroup': 'rmqAddressServerSubGroup',
 };
 
-/** Changes `environment`, and returns the line of the role with absolute paths. */
+/** Changes `environment`, and returns the role's command line with absolute paths. */
 export function enterSurroundings(
   line: ScriptLine,
   environment: Environment,
@@ -65,8 +65,8 @@ export function enterSurroundings(
 }
 
 /**
- * RocketMQ's image has a sample file that names the broker. Its name is used unless a `conf` is
- * mounted.
+ * Emulates the sample `broker.conf` of RocketMQ's image by using its broker name, unless a `conf`
+ * folder is mounted.
  */
 function orSample(
   file: string | undefined,
@@ -75,7 +75,7 @@ function orSample(
 ): Partial<RoleLine> {
   const home = environment[SCRIPT_HOME];
   if (role !== 'broker' || file === undefined || home === undefined) return { file };
-  // RocketMQ's image has no folder without a version. Such a path stands for the unknown version.
+  // This is not the sample: RocketMQ's image has no such folder, so it stands for an unknown version.
   if (written.startsWith(`${home}/rocketmq/`)) return { file };
   const isSample = /^rocketmq(?:-[\d.]+)?\/conf\/broker\.conf$/.test(relative(home, file));
   const mounted = [dirname(file), `${findRelease(environment)}/conf`];
@@ -87,7 +87,7 @@ function orSample(
   };
 }
 
-/** Where a proxy, and a broker in its process, look for their file if no file is named. */
+/** Finds the default configuration file of a proxy, or of a broker in the proxy's process. */
 function findUsualFile(name: string, environment: Environment): string | undefined {
   return [environment['RMQ_PROXY_HOME'], findRelease(environment)]
     .flatMap((home) => (home ? `${home}/conf/${name}` : []))

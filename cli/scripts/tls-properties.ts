@@ -9,9 +9,9 @@ import { readBytes } from '../configuration.ts';
 
 const FILE = 'tls.config.file';
 const USUAL_FILE = '/etc/rocketmq/tls.properties';
-/** RocketMQ's guide still has this name of `tls.server.mode`. */
+/** An old name of `tls.server.mode`, which RocketMQ's guide still uses. */
 const OLD_MODE = 'org.apache.rocketmq.remoting.ssl.mode';
-/** For all other keys the file wins, as in RocketMQ. */
+/** For these keys, a Java property overrides the file. For all others the file wins, as in RocketMQ. */
 const PROPERTY_WINS: ReadonlySet<string> = new Set(['tls.server.mode', 'tls.enable']);
 
 const KEYS_OF_FILE = {

@@ -41,7 +41,7 @@ export async function showBrokers(
   selection: admin.BrokerSelection,
 ): Promise<void> {
   const brokers = await withConnection(invocation, async (connection) => {
-    // Health checks read the exit code: without any master, the cluster takes no message.
+    // Fail if there is no master at all, because health checks read the exit code.
     await admin.requireMasters(connection);
     return await admin.describeBrokers(connection, selection);
   });

@@ -67,7 +67,7 @@ export async function deleteGroup(
   });
 }
 
-/** Shows the column for attributes only if a group has some, which most groups do not. */
+/** Shows the attributes column only if a group has attributes, because most groups have none. */
 export function settingsText(form: OutputForm, settings: readonly admin.GroupSettings[]): string {
   if (!settings.some(({ attributes }) => attributes)) return rowsText(form, settings, columns);
   const ATTRIBUTES = ({ attributes }: admin.GroupSettings) => showAttributes(attributes);

@@ -21,7 +21,6 @@ const cluster = word(
   'on the brokers of this cluster; on all when left out',
 );
 
-/** The options for the settings of a group. */
 const settings = {
   cluster,
   consume: flag('--consume', 'its members get messages', 'they get none'),

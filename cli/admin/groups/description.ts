@@ -39,14 +39,14 @@ export async function describeGroup(
     invocation.print(jsonText({ ...found, verdicts, lagMs, inPerSecond, outPerSecond, gaps }));
     return;
   }
-  // The verdicts come last, so that they stay in sight below a long list of queues.
+  // Print the verdicts last, so that they stay visible below a long list of queues.
   invocation.print([descriptionText(found), ...verdicts.map(verdictText)].join('\n\n'));
   for (const { brokerName, error } of gaps) {
     invocation.note(`The verdicts are without ${brokerName}: ${error}`);
   }
 }
 
-/** The texts contain client ids and filters, which anyone may choose. */
+/** Escapes the texts, because they contain client ids and filters, which anyone may choose. */
 export function verdictText({ severity, summary, advice }: admin.Finding): string {
   return `${severity.toUpperCase()}: ${showText(summary)}\n  ${showText(advice)}`;
 }

@@ -106,7 +106,7 @@ export function liteLagText({ lag, liteTopics, parentTopic }: admin.GroupLiteLag
   return `${rows}\n\n${sum}`;
 }
 
-/** Only masters are asked. Returns whether a broker group of the parent topic has no master. */
+/** Warns, and returns true, if a broker group of the parent topic has no master to ask. */
 async function noteMissingMasters(
   invocation: Invocation,
   connection: admin.Connection,

@@ -9,7 +9,7 @@ export interface BodyOptions {
   readonly file?: string | undefined;
 }
 
-/** Reading stops just above this size. The client then refuses the message with its own limit. */
+/** Reading stops just above this size. The client then refuses the message as too large. */
 const BYTES_MAX = 8_388_608;
 
 export async function readBody(

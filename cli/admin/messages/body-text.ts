@@ -14,7 +14,7 @@ export function bodyText(body: Buffer): string {
   return isText(body) ? textOf(body.toString()) : bytesOf(body);
 }
 
-/** Text has line breaks and tabs, but no other control characters. */
+/** A body counts as text if it is UTF-8 with no control characters except line breaks and tabs. */
 function isText(body: Buffer): boolean {
   return isUtf8(body) && !body.some((byte) => byte < 0x20 && !LAYOUT.has(byte));
 }
@@ -28,7 +28,7 @@ function textOf(text: string): string {
   return [...lines.slice(0, LINES_MAX).map(showLine), ...end].join('\n');
 }
 
-/** Tabs stay, because they keep tables readable. */
+/** Escapes everything but tabs, which keep tables readable. */
 function showLine(line: string): string {
   return line.split('\t').map(showText).join('\t');
 }

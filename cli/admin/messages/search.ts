@@ -53,7 +53,7 @@ export async function queryMessages(
   throw new CommandError('NotFound', `Topic "${topic}" has no message with ${by} "${text}"`);
 }
 
-/** Returns the number of messages, as does the next function. */
+/** Returns the number of messages printed. */
 async function printFirstPage(
   invocation: Invocation,
   connection: admin.Connection,
@@ -114,7 +114,9 @@ function printMessages(invocation: Invocation, found: readonly ReceivedMessage[]
   invocation.print(texts.join('\n\n'));
 }
 
-/** `kubectl gantry admin` runs in a pod, so only a pipe can bring the body to a local file. */
+/**
+ * Writes the body to a pipe. That is the only way out of the pod in which `kubectl gantry` runs this.
+ */
 function writeBody({ body }: ReceivedMessage): void {
   if (process.stdout.isTTY) {
     throw new CommandError('Usage', 'Standard output is this terminal: say > FILE, or --save FILE');

@@ -15,7 +15,6 @@ const QUEUES_MAX = 1024;
 
 const topic = argument('<topic>', 'its name');
 
-/** The options for the settings of a topic. */
 function settings(queues: string) {
   const count = wholeNumber(1, QUEUES_MAX);
   return {

@@ -32,7 +32,7 @@ function exportedUsers(text: string): FoundUsers {
   }
 }
 
-/** Numbers, dates and truth values stay as they are written, because they may be passwords. */
+/** Keeps numbers, dates and booleans as text, because they may be passwords. */
 function parseAsTexts(text: string): { data: unknown; lineRemarks: string[] } {
   const { documents, lines } = parseYaml(text, { version: '1.1' });
   const lineAt = (offset = 0) => `line ${lines.linePos(offset).line}`;

@@ -86,7 +86,7 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
   };
   const brokers = await withMasters(invocation, options, async (masters) => {
     const isKnown = (await admin.listUsers(masters)).some((row) => row.user === user);
-    // A generated password would differ from the password on the other brokers.
+    // Refuse to generate a password, because it would differ from the one on the other brokers.
     if (isKnown && isGenerated) {
       const advice = 'To create it on brokers that lack it, give its password with --password-file';
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
@@ -96,7 +96,7 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
       const settings = { ...settingsOf(options), ...proof, userType, quota };
       return await admin.createUser(masters, user, settings, warnAt(invocation));
     } catch (error) {
-      // After any other failure, such as a timeout, the user may exist with this password.
+      // Show the password after an unclear failure, such as a timeout: the user may have been created.
       const exists = error instanceof admin.AdminError && error.code === 'UserExists';
       if (!exists && !admin.isRefused(error)) showPassword();
       throw error;
@@ -246,7 +246,7 @@ function warnAt(invocation: Invocation): (text: string) => void {
   return (text) => invocation.note(`Warning: ${text}`);
 }
 
-/** Removes the line end that editors add. */
+/** Reads a password from a file, without the trailing line break that editors add. */
 function readPassword(file: string | undefined): string | undefined {
   if (file === undefined) return undefined;
   let password: string;

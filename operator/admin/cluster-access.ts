@@ -205,6 +205,7 @@ export const CALLS = {
     if (known.includes(group)) await users.forgetBrokerGroup(address, group);
   }),
 
+  /** Lists the tenants. Brokers of older versions have no tenants. */
   tenants: asks(({ users }, address: string) => users.tenants(address)),
   tenantUse: asks(({ users }, address: string) => users.tenantUse(address)),
   putTenant: changes(({ users }, address: string, tenant: TenantChange & { name: string }) =>

@@ -168,6 +168,7 @@ export interface TopicContents {
 
 /** The topics and consumer groups of a broker group, and which groups read which topics. */
 export interface Inventory {
+  /** All topics, including system, retry and dead-letter topics. */
   readonly topics: ReadonlySet<string>;
   /** The consumer groups, without the system's own groups. */
   readonly groups: ReadonlySet<string>;

@@ -91,7 +91,7 @@ function byName(groups: readonly GroupConfig[]): Map<string, GroupConfig> {
   return new Map(groups.map((group) => [group.groupName, group]));
 }
 
-/** Returns changes that remove an ended canary, which a returning broker group may still have. */
+/** Removes the attributes of a finished canary, which a returning broker group may still have. */
 function staleCanaryOf(group: GroupConfig, other: GroupConfig): Record<string, undefined> {
   return canaryRemovalOf(
     [...other.attributes.keys()].filter((name) => !group.attributes.has(name)),

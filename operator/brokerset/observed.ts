@@ -120,7 +120,7 @@ export interface Observed {
   readonly uid: string;
   readonly nowMs: number;
   readonly version: string;
-  /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
+  /** Whether serving pods are kept although their templates have changed. See `rendered-by.ts`. */
   readonly keepsPods?: boolean | undefined;
   /** host:port of each name server; undefined if the NameServer that the spec names does not exist. */
   readonly nameServers: readonly string[] | undefined;

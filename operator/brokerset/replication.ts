@@ -33,7 +33,9 @@ function findMaster(
 
 const MASTER_ID = 0;
 
-/** One address may have several ids, because a broker gets a new id with each new volume. */
+/**
+ * Finds the broker's replica, preferring a live id. After a volume change, old ids share the address.
+ */
 function replicaOf(
   { name, pod }: ObservedBroker,
   known: ReplicaSet | undefined,

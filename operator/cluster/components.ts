@@ -122,9 +122,7 @@ export function liveChild(component: LiveComponent): LiveChild {
   };
 }
 
-/**
- * Waiting for a Gateway does not count. It may never answer, and must not delay security or upgrades.
- */
+/** Ignores waiting for a Gateway, which may never answer and must not delay security or upgrades. */
 function concernsPods(work: Work | undefined): boolean {
   return work !== undefined && work.reason !== 'Exposing';
 }

@@ -26,7 +26,7 @@ export interface Observed {
   readonly children: readonly LiveChild[];
   /** Names, as `kind/name`, of components that have another owner. */
   readonly foreign: readonly string[];
-  /** Version of the operator, which applies when the spec names none. */
+  /** The operator's version. It is used if the spec names no version. */
   readonly version: string;
   /** The component whose pods may now get the templates of a new operator. */
   readonly renewed?: LiveChild | undefined;

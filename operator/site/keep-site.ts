@@ -106,7 +106,7 @@ export function reportSite(
   }
 }
 
-/** Uses the name servers' `tls` and `auth`, because all servers share them and these exist first. */
+/** Signs in with the name servers' `tls` and `auth`. They exist first, and all servers use the same. */
 function signedInAsServers({ metadata }: RocketMQCluster, context: Context): Promise<Context> {
   const live = context.caches.of(resources.nameServers).find(metadata);
   const read = live && readObject('NameServer', live);

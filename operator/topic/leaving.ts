@@ -60,7 +60,7 @@ export interface LeavingPlan {
   readonly released: readonly string[];
   /** Broker groups from which the topic was removed. */
   readonly removed: readonly string[];
-  /** Whether the topic is still closed on a broker because the policy was `Delete` before `Retain`. */
+  /** Whether the policy changed from `Delete` to `Retain`, and a broker must still reopen the topic. */
   readonly isReopening?: true;
 }
 

@@ -23,6 +23,7 @@ export type KnownTenant = Pick<DeclaredTenant, 'name' | 'prefixes' | 'keepsRules
 export interface Scope {
   /** Whether the object is in the namespace of its cluster. */
   readonly isTrusted: boolean;
+  /** The tenant that the object belongs to. */
   readonly own?: TenantInfo;
   readonly tenants: readonly KnownTenant[];
   /** The tenants of each broker group that has answered. */

@@ -18,7 +18,7 @@ export interface BoundedRules {
 interface Facts {
   readonly own: TenantInfo | undefined;
   readonly keepsRules: boolean;
-  /** The tenants whose names the rule's resource matches. */
+  /** The tenants that own a name that matches the rule's resource. */
   readonly reached: ReturnType<typeof reachedBy>;
 }
 

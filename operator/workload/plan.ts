@@ -40,7 +40,7 @@ export interface Workload {
   readonly keptData?: ReadonlyMap<string, KeptData>;
   /** Whether the workload should have no pods for now. */
   readonly isSuspended: boolean;
-  /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
+  /** Whether serving pods are kept although their templates have changed. See `rendered-by.ts`. */
   readonly keepsPods?: boolean | undefined;
   readonly nowMs: number;
   /** Whether the storage class lets volumes grow. */

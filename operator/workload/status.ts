@@ -24,7 +24,7 @@ import { showBytes } from './volumes/plan.ts';
 interface StatusSubject {
   readonly component: Component;
   readonly manifest: { readonly metadata: Metadata; readonly spec: ImageSpec };
-  /** Version of the operator, which applies when the spec names none. */
+  /** The operator's version. It is used if the spec names no version. */
   readonly version: string;
 }
 

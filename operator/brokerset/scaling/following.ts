@@ -120,7 +120,7 @@ export function findLeftBehind({ brokerSet, groups, site }: Observed): string[] 
     );
 }
 
-/** The write access of a standby group. It matches the primary's, because its routes lead there. */
+/** A standby group's write access. It copies the primary's, because the standby routes to it. */
 export function followedAccess(group: ObservedGroup): WriteAccess {
   const { file, peerSettings, site } = group;
   if (peerSettings !== undefined && site?.role === 'standby') {

@@ -3,6 +3,7 @@ import type { BrokerSetSpec, GroupStatus, GroupTiering } from '../../../manifest
 import type { Report } from '../../workload/events.ts';
 
 interface Removal {
+  /** Whether the whole set is being deleted, not only the group. */
   readonly isDeleting: boolean;
   readonly skipsDrain: boolean;
 }

@@ -49,7 +49,7 @@ interface Series {
 }
 
 const SERIES_MAX = 1_000;
-/** A series ends after this time without a repetition; later repetitions start a new event. */
+/** An event that repeats after a longer pause than this is recorded as a new event. */
 const SERIES_MS = 360_000;
 const FLUSH_MS = 60_000;
 const WRITES_WAITING_MAX = 256;

@@ -114,7 +114,7 @@ export class WriteExpectations implements Expectations {
   }
 }
 
-/** Whether a cache watches the object. Objects without our label may not be watched. */
+/** Whether a cache will see the object. Caches of `managed` resources require our label. */
 function isWatched(resource: Resource, { metadata }: KubeObject): boolean {
   return resource.watched !== 'managed' || metadata.labels?.[MANAGED_BY_LABEL] === MANAGED_BY;
 }

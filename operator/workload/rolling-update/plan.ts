@@ -144,7 +144,7 @@ function findNext(outdated: readonly PresentUnit[], nowMs: number): PresentUnit 
   return free ?? broken[0] ?? nextServing(outdated);
 }
 
-/** Chooses the next serving pod. A group's members are replaced in a row, and its leader last. */
+/** Chooses the next serving pod. Finishes one group before the next, and takes the leader last. */
 function nextServing(outdated: readonly PresentUnit[]): PresentUnit | undefined {
   const [first] = outdated;
   if (first === undefined) return undefined;

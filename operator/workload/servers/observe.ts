@@ -41,7 +41,7 @@ export interface ObservedServers<Manifest, Unit extends ObservedUnit = ObservedU
   readonly manifest: Manifest;
   readonly nowMs: number;
   readonly version: string;
-  /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
+  /** Whether serving pods are kept although their templates have changed. See `rendered-by.ts`. */
   readonly keepsPods?: boolean | undefined;
   readonly set: SetFacts | undefined;
   readonly file: Properties | undefined;

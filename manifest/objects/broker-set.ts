@@ -62,7 +62,7 @@ const DLEDGER_POD = {
 };
 
 export interface BrokerContext {
-  /** Version of the operator, which applies when the spec names none. */
+  /** The operator's version. It is used if the spec names no version. */
   readonly version: string;
   /** host:port of every name server in `spec.nameServers`. */
   readonly nameServers: readonly string[];

@@ -29,7 +29,7 @@ export const POD_INDEX = {
   valueFrom: { fieldRef: { fieldPath: `metadata.labels['${POD_INDEX_LABEL}']` } },
 };
 
-/** `version` is the operator's version, which applies when the spec names none. */
+/** `version` is the operator's version. It is used if the spec names no version. */
 export function controllerObjects(
   controller: Controller,
   version: string,

@@ -28,7 +28,7 @@ export interface Dashboard {
   /** The cluster with `tls` and `auth` as its servers have them now. */
   readonly cluster: RocketMQCluster;
   readonly spec: DashboardSpec;
-  /** Version of the operator, which applies when the spec names none. */
+  /** The operator's version. It is used if the spec names no version. */
   readonly version: string;
   /** The repository of the dashboard's image, if the manifest names no image. */
   readonly images?: string;

@@ -26,9 +26,7 @@ export function externalNameServers(cluster: Metadata): ExternalTarget {
   };
 }
 
-/**
- * Selects all brokers of the group. With elections, each forwards to the master; without, there is one.
- */
+/** Selects all brokers of the group. Each broker is the master, or forwards to the master. */
 export function externalGroup(set: string, group: string, hasElections: boolean): ExternalTarget {
   return {
     name: group,

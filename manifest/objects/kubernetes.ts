@@ -110,7 +110,7 @@ export interface Service extends KubernetesObject<'Service'> {
   readonly spec: {
     readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly clusterIP?: 'None';
-    /** IPv4 and IPv6 if the cluster has both, otherwise the one that it has. */
+    /** Uses both IPv4 and IPv6 if the Kubernetes cluster has both, or else the available family. */
     readonly ipFamilyPolicy?: 'PreferDualStack';
     readonly externalTrafficPolicy?: 'Cluster' | 'Local';
     readonly loadBalancerSourceRanges?: readonly string[];

@@ -22,7 +22,7 @@ import {
 export const NAME_SERVER_PORT = 9876;
 export const NAME_SERVER_FILE = 'namesrv.conf';
 
-/** `version` is the operator's version, which applies when the spec names none. */
+/** `version` is the operator's version. It is used if the spec names no version. */
 export function nameServerObjects(
   nameServer: NameServer,
   version: string,

@@ -28,7 +28,7 @@ import {
 
 export const PROXY_FILE = 'rmq-proxy.json';
 
-/** `version` is the operator's version, which applies when the spec names none. */
+/** `version` is the operator's version. It is used if the spec names no version. */
 export function proxyObjects(proxy: Proxy, version: string, properties: Properties): Rendered[] {
   const { spec } = proxy;
   const name = proxyName(proxy);

@@ -2,7 +2,7 @@
 import { type BrokerConfig, FAST_PORT_BELOW, peersOf } from '../broker/mod.ts';
 import type { Survey } from './survey.ts';
 
-/** Members refuse each other if these settings differ. */
+/** The members of a DLedger group refuse each other if these settings differ. */
 const SHARED_KEYS = ['brokerName', 'mappedFileSizeCommitLog'] as const;
 
 export function judgeSharedKeys(survey: Survey, subject: string, config: BrokerConfig): void {

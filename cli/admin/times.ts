@@ -17,7 +17,7 @@ const TIMESTAMP_MAX = 8.64e15 - 24 * 60 * MINUTE_MS;
 export function parseTime(text: string, timeZone?: string): Date | undefined {
   if (/^\d{9,}$/.test(text)) return valid(new Date(Number(text)));
   const match = TIME.exec(text.trim());
-  // Leave other formats to `Date`, which reads them as local time. A bare year it would read as UTC.
+  // `Date` parses the other formats as local time, except a bare year, which needs a date added.
   if (match === null) return valid(new Date(/^\d{4}$/.test(text) ? `${text}-01-01T00:00` : text));
   const [, year, month, day = '01', hour = '00', minute = '00', second = '00', fraction = ''] =
     match;

@@ -28,7 +28,7 @@ function textOf(text: string): string {
   return [...lines.slice(0, LINES_MAX).map(showLine), ...end].join('\n');
 }
 
-/** Escapes everything but tabs, which keep tables readable. */
+/** Escapes control characters, except tabs, which keep tables readable. */
 function showLine(line: string): string {
   return line.split('\t').map(showText).join('\t');
 }

@@ -98,6 +98,11 @@ export class MessageIndex {
     return isIntact && newest.name === mark.name && newest.copyHeader().equals(mark.header);
   }
 
+  /** Valid before the index is loaded. */
+  get hasFilesOnDisk(): boolean {
+    return this.#folder.list('afterCrash').length > 0;
+  }
+
   get endOffset(): number {
     this.#flushKeys();
     return this.#files.at(-1)?.endOffset ?? 0;
@@ -177,9 +182,9 @@ export class MessageIndex {
     return file;
   }
 
-  /** The end offset of the last file that begins before `logOffset`, or -1 if there is none. */
-  endBefore(logOffset: number): number {
-    return this.#files.findLast(({ beginOffset }) => beginOffset < logOffset)?.endOffset ?? -1;
+  /** The last file that begins before `logOffset`. */
+  findLastBefore(logOffset: number): IndexFile | undefined {
+    return this.#files.findLast(({ beginOffset }) => beginOffset < logOffset);
   }
 
   /** Removes files that were not filled, except the newest one. */

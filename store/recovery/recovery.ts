@@ -255,7 +255,7 @@ function loadIndex(parts: RecoveryParts, point: DurablePoint, mode: StartMode): 
   const { gap, index } = parts;
   if (index === undefined) return;
   if (mode === 'afterStop') index.load();
-  else if (point.index === undefined) index.clear();
+  else if (point.index === undefined) clearUnmarkedIndex(parts, index, point);
   else index.loadAt(point.index);
   const isGrowing = gap.end !== undefined;
   if (isGrowing) index.dropUnfinished();
@@ -264,6 +264,13 @@ function loadIndex(parts: RecoveryParts, point: DurablePoint, mode: StartMode): 
   index.clear();
   // If the checkpoint has no index mark, the index was empty.
   if (point.index !== undefined || isGrowing) gap.end = point.logOffset;
+}
+
+/** The index was empty at the checkpoint. Its files may come from a build that has ended since. */
+function clearUnmarkedIndex(parts: RecoveryParts, index: MessageIndex, point: DurablePoint): void {
+  const { gap, segments } = parts;
+  if (index.hasFilesOnDisk && point.logOffset > segments.start) gap.end ??= point.logOffset;
+  index.clear();
 }
 
 /** Whether the index has as many files as at the checkpoint; true if that is not known. */

@@ -46,6 +46,7 @@ test('however often the process or the machine dies, the index becomes complete'
     fc.record({
       how: fc.constantFrom('kill', 'crash', 'stop'),
       afterMs: fc.integer({ max: 40, min: 0 }),
+      isIdle: fc.boolean(),
     }),
     { maxLength: 5 },
   );
@@ -59,8 +60,8 @@ test('however often the process or the machine dies, the index becomes complete'
       await driven.remove('index');
       await driven.open();
       let count = 0;
-      for (const { how, afterMs } of deaths) {
-        driven.put(keyed(`new-${count++}`));
+      for (const { how, afterMs, isIdle } of deaths) {
+        if (!isIdle) driven.put(keyed(`new-${count++}`));
         await driven.pass(afterMs);
         if (how === 'stop') await driven.close();
         else if (how === 'kill') driven.kill();
@@ -75,9 +76,29 @@ test('however often the process or the machine dies, the index becomes complete'
       expect(driven.store.missingFromIndex).toBe(0);
       expect(missing(driven)).toEqual([]);
     }),
-    { numRuns: byForm({ quick: 8, gate: 25, long: 200 }), seed: 5 },
+    { numRuns: byForm({ quick: 8, gate: 25, long: 1000 }), seed: 5 },
   );
 });
+
+test.each(['kill', 'stop'])(
+  'a build that continues after a %s at any moment survives a later power cut',
+  async (how) => {
+    for (let afterMs = 0; afterMs <= 20; afterMs++) {
+      const driven = await filled(400, { indexEntries: 90, indexSlots: 90 });
+      await driven.remove('index');
+      await driven.open();
+      await driven.pass(afterMs);
+      if (how === 'stop') await driven.close();
+      else driven.kill();
+      await driven.open();
+      await driven.pass(100);
+      driven.crash();
+      await driven.open();
+      await driven.pass(A_WHILE_MS);
+      expect(missing(driven).length, `after ${afterMs} ms`).toBe(0);
+    }
+  },
+);
 
 test('an index that was switched off for a while gets the messages of that time', async () => {
   const driven = await filled(10);

@@ -44,6 +44,8 @@ export class IndexBuild {
   #ahead: Buffer = Buffer.alloc(0);
   /** Full files that are not on disk yet, then the file that is being filled. */
   #files: IndexFile[] = [];
+  /** The last file of an earlier run, until it is synced. That run may have ended before the sync. */
+  #resumedAfter: IndexFile | undefined;
   /** The index has all messages before this offset. */
   #position = 0;
   #loggedMs = 0;
@@ -69,8 +71,10 @@ export class IndexBuild {
     this.#run++;
     this.#timer?.cancel();
     this.#files = [];
+    this.#resumedAfter = undefined;
     if (gap.end === undefined || this.#isStopped) return;
-    this.#position = Math.max(log.minOffset, index.endBefore(gap.end));
+    this.#resumedAfter = index.findLastBefore(gap.end);
+    this.#position = Math.max(log.minOffset, this.#resumedAfter?.endOffset ?? -1);
     this.#loggedMs = clock.monotonicMs();
     logger.warn('The message index lacks old messages: they are added from the log', {
       missingBytes: this.missingBytes,
@@ -108,9 +112,19 @@ export class IndexBuild {
     const isDone = this.missingBytes === 0;
     const [oldest] = this.#files;
     if (guard.isFull) this.#arm(RETRY_DELAY_MS);
+    else if (this.#resumedAfter !== undefined) this.#syncResumed(this.#resumedAfter);
     else if (oldest !== undefined && (oldest.isFull || isDone)) this.#finishFile(oldest);
     else if (!isDone) this.#readAhead();
     else if (gap.end !== undefined) this.#finish();
+  }
+
+  #syncResumed(file: IndexFile): void {
+    const proceed = (): void => {
+      this.#resumedAfter = undefined;
+      this.#arm(0);
+    };
+    if (this.#parts.files.disk.exists(file.path)) this.#sync(file, proceed);
+    else proceed();
   }
 
   /** Lets the system read the next part of the log, so that it is in memory when it is scanned. */

@@ -102,8 +102,9 @@ class ClusterWithGroupAddress extends RegisteredCluster {
 describe('a group with controllers', () => {
   test('is reported as stalled when a replica is lost while no controller leads', async () => {
     const { group, surveyed } = await surveyedGroup();
+    const replica = group.replicas()[0] as Host;
     for (const controller of group.controllers) controller.kill();
-    group.machines[2]?.kill();
+    replica.kill();
     await surveyed.watch(2000);
     expect((await surveyed.survey()).kinds).toContain('sendsMayStall');
   });

@@ -231,7 +231,8 @@ test('a killed master has lost nothing, so a group may have read on at its slave
 
 test('after ten minutes every offset is accepted', async () => {
   const { simulation, pull } = await failOver();
-  await simulation.run(600_000);
+  // The broker compares the time every ten seconds.
+  await simulation.run(610_000);
   expect(await pull(8)).toEqual([SUCCESS, 15]);
 });
 

@@ -1,5 +1,5 @@
 /** What clients see of the live options about accepting and saving messages. */
-import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
+import { decodeRecords, nameServerRequests, parseProperties } from '../../protocol/mod.ts';
 import { RemotingServer } from '../../remoting/mod.ts';
 import { readBytes, sleep } from '../../runtime/mod.ts';
 import { pullHeader, STORE, sendHeader } from '../fakes/broker-world.ts';
@@ -97,7 +97,9 @@ function inEachMessage(name: string, before: string, after: string): Experiment 
 }
 
 function startSilentNameServer({ simulation }: World): Promise<unknown> {
-  const dispatch = (): void => void registrations++;
+  const dispatch = ({ code }: { readonly code: number }): void => {
+    if (code === nameServerRequests.REGISTER_BROKER.code) registrations++;
+  };
   return RemotingServer.listen(
     simulation.host('silent').boot(),
     { address: { host: '0.0.0.0', port: 9876 } },

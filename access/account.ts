@@ -1,13 +1,13 @@
-/** Finds the account whose share of time the requests of a user count against. */
+/** Finds the time account to which the requests of a user are charged. */
 import { brokerRequests, type Command, Failure } from '../protocol/mod.ts';
 import type { FairShares, TimeAccount } from '../runtime/mod.ts';
 import type { KnownUser } from './roles.ts';
 
-/** A request is never interrupted, and these requests take time for each entry of their lists. */
+/** Requests whose time grows with the length of a list. The broker cannot interrupt a request. */
 const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESSAGE'] as const;
 const LIST_BYTES_MAX = 256 * 1024;
 
-/** Servers and cluster administrators have no account, nor do other users before a tenant has work. */
+/** Undefined for servers and cluster administrators, and for all users until a tenant is active. */
 export function findAccount(
   shares: FairShares,
   user: KnownUser | undefined,
@@ -18,8 +18,9 @@ export function findAccount(
 }
 
 /**
- * Runs before the access check, which decodes the list too. So `named` is not verified yet, and an
- * unknown user gets the same answer as a user of a tenant.
+ * Refuses a tenant's request whose list is too large. This runs before the access check, which also
+ * decodes the list. So `named` is not verified yet, and an unknown user is treated like a tenant's
+ * user.
  */
 export function findListRefusal(
   shares: FairShares,

@@ -8,7 +8,6 @@ export interface AddressRange {
 
 const RANGE = /^(\d{1,3}(?:\.\d{1,3}){3}|[\da-f.]*:[\da-f:.]+)(?:\/(\d{1,3}))?$/i;
 
-/** Undefined if the text is no range. */
 export function parseRange(text: string): AddressRange | undefined {
   const [, host, bits] = RANGE.exec(text.trim()) ?? [];
   const address = host === undefined ? undefined : findIp(host);

@@ -2,7 +2,6 @@
 import { counter, type Meter } from '../metrics/mod.ts';
 import type { Clock, Facts, Log } from '../runtime/mod.ts';
 
-/** For a server's table of metrics. */
 export const accessMetrics = {
   gantry_access_refusals_total: counter(
     'Requests that failed `authentication` or `authorization`. With `accessLogOnly` they are counted and served.',
@@ -10,7 +9,7 @@ export const accessMetrics = {
   ),
 } as const;
 
-/** Shows the series from the start, so that Prometheus sees the first refusal as an increase. */
+/** Creates the series with the value 0, so that Prometheus sees the first refusal as an increase. */
 export function showAccessMetrics(metrics: Meter<typeof accessMetrics>): void {
   for (const check of ['authentication', 'authorization']) {
     metrics.gantry_access_refusals_total.labelled({ check });
@@ -23,7 +22,7 @@ export interface AuditParts {
   readonly metrics: Meter<typeof accessMetrics>;
 }
 
-/** A stranger must not be able to fill the disk with the log. */
+/** Limits the logged refusals, so that an unauthenticated caller cannot fill the disk. */
 const REFUSALS_A_SECOND_MAX = 20;
 
 export class Audit {

@@ -50,7 +50,7 @@ export class ConfiguredUsers {
     return this.#users.get(name);
   }
 
-  /** The names of the users, without the identities of roles. */
+  /** The user names. The identities that are derived for server roles are left out. */
   names(): string[] {
     this.#reloadIfDue();
     return [...this.#users].flatMap(([name, { role = 'any' }]) => (role === 'any' ? name : []));
@@ -81,7 +81,8 @@ export class ConfiguredUsers {
         'otherSecretKey',
       ]);
     this.#users = new Map();
-    // A stored copy would keep a password valid after it was replaced in the files.
+    // Requests may not change a user that comes from files. A stored copy of the user would keep an old
+    // password valid.
     this.#add(admin, settings.adminUserPath === '' ? {} : { fixedBy: 'adminUserPath' });
     const fixedBy = settings.serverUserPath
       ? 'serverUserPath'
@@ -104,7 +105,7 @@ export class ConfiguredUsers {
     this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
   }
 
-  /** If the files change during a read, one password could be read twice and the other never. */
+  /** Reads the files again if they change meanwhile, so that old and new passwords are not mixed. */
   #read(folder: string): Account | undefined {
     if (folder === '') return undefined;
     const { disk } = this.#machine;
@@ -150,7 +151,7 @@ export function ownCredentialsOf(
   };
 }
 
-/** While authentication is off, the option may have any text. */
+/** Returns nothing for invalid JSON: the option may hold any text while authentication is off. */
 function parse(json: string, members: readonly string[]): Account {
   try {
     const value = JSON.parse(json) as Readonly<Record<string, unknown>>;

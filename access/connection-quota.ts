@@ -8,13 +8,13 @@ export interface CountedConnection {
 }
 
 /**
- * The search for closed connections runs only this often, so that a flood of refusals is cheap. It also
- * runs once after the last place was taken, because a client may connect for each request.
+ * Minimum time between searches for closed connections, so that a flood of refusals is cheap. One extra
+ * search runs after the quota becomes full, because a client may connect for each request.
  */
 const SWEEP_MS = 100;
 /** Users that have left are forgotten after this time. */
 const SWEEP_OF_ALL_MS = 60_000;
-/** A tenant's administrators share this many connections above its limit, so that they can make room. */
+/** Extra connections above a tenant's limit, so that its administrators can still get in. */
 const RESERVED_CONNECTIONS = 4;
 
 interface Counted {
@@ -41,12 +41,12 @@ export class ConnectionQuota {
     return this.#ofTenants.of(name).size + this.#reserved.of(name).size;
   }
 
-  /** Counts the connection if there is room. A counted connection stays, even under a lower quota. */
+  /** Counts the connection if the quota allows it. Lowering a quota evicts no counted connection. */
   admits(name: string, user: User, connection: CountedConnection): boolean {
     return this.#findFull(name, user, connection) === undefined;
   }
 
-  /** Like `admits`; returns the refusal. */
+  /** Like `admits`, but returns a `Failure` if the connection is over the quota. */
   check(name: string, user: User, connection: CountedConnection): Failure | undefined {
     const full = this.#findFull(name, user, connection);
     if (full === undefined) return undefined;

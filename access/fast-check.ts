@@ -1,6 +1,6 @@
 /**
- * The access check of the fast paths. It reads a request in place, and recognises a request that
- * `RemotingGuard` would allow without a line in the log. All other requests are left to that guard.
+ * The access check of the fast paths. It reads a request directly from the input buffer. It accepts
+ * only requests that `RemotingGuard` would allow without logging, and leaves all others to that guard.
  */
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
@@ -32,7 +32,7 @@ export interface FastCheckParts {
   readonly findUser: FindUser;
 }
 
-/** The indexes of the fields that decide. The fields of topics and groups follow. */
+/** Indexes of the header fields that the check reads. The topic and group fields come after these. */
 const SIGNER = 0;
 const CLIENT = 1;
 const ADDRESS = 2;
@@ -42,7 +42,7 @@ const keysOfUsers = new WeakMap<StoredUser, readonly SigningKey[]>();
 /** Shared by all checks, because each check ends before the next begins. */
 let signature: ScannedSignature | undefined;
 
-/** For one kind of request. */
+/** The access check for one kind of request. */
 export class FastCheck {
   readonly #parts: FastCheckParts;
   readonly #name: string;
@@ -51,13 +51,13 @@ export class FastCheck {
   readonly #signature = (signature ??= new ScannedSignature());
   readonly #texts = new TextCache();
   readonly #views = new ViewCache();
-  /** The index of each key's field. Valid for this scan and layout. */
+  /** The field index of each key. Valid only for `#scan` and `#layout`. */
   readonly #indexes: number[];
   #scan: HeaderScan | undefined;
   #layout = 0;
   #namesPerson = false;
   #tokenIndex = -1;
-  /** The last decision and all its inputs. A changed user is a new object. */
+  /** Caches the last decision and its inputs. A user that changes becomes a new object. */
   #isPermitted = false;
   readonly #values: (string | undefined)[];
   #signer: StoredUser | undefined;
@@ -121,7 +121,7 @@ export class FastCheck {
     return (this.#signer?.quota ?? user?.quota ?? user?.tenant) !== undefined;
   }
 
-  /** False if a value has escapes, or is left to the guard for another reason. */
+  /** Returns false if the guard must handle a value, for example because it has escape sequences. */
   #readValues(scan: HeaderScan, buffer: Buffer): boolean {
     const indexes = this.#indexes;
     if (scan !== this.#scan || scan.layout !== this.#layout) {
@@ -155,7 +155,7 @@ export class FastCheck {
     return signIn.isStillProved(user, buffer, scan.valueStart(index), scan.valueEnd(index));
   }
 
-  /** A wrong signature must be counted at once. A guesser could leave while its token is checked. */
+  /** False if the user is slowed or sends a token: a guesser could leave before a failure counts. */
   #mayTrySignature({ tokenSubject }: StoredUser, signIn: SignIn): boolean {
     if (signIn.userName === this.signerName) return true;
     if (tokenSubject !== undefined && this.#tokenIndex >= 0) return false;
@@ -183,7 +183,7 @@ export class FastCheck {
     for (let place = USER_KEYS.length; place < values.length; place++) {
       fields[this.#keys[place] as string] = values[place];
     }
-    // Reads of tools are audited.
+    // Reads by tools must be audited, so the full guard handles them.
     if (fields['consumerGroup'] === TOOLS_GROUP) return false;
     const needs = needsOf(this.#name, this.#row, { fields } as Command, context);
     if (!guard.permits(signer, needs, host)) return false;
@@ -194,8 +194,8 @@ export class FastCheck {
 }
 
 /**
- * The decoder may treat an empty value as missing. The rights that a retry topic needs depend on
- * options, which may change.
+ * False for values that the full guard must handle. The decoder may treat an empty value as missing,
+ * and the rights for a retry topic depend on options that may change.
  */
 function isUsual(value: string): boolean {
   return value !== '' && !isRetryTopic(value);

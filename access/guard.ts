@@ -15,24 +15,24 @@ import { type Stranger } from './sign-in/sign-in.ts';
 import { describeBounds, needsInTenant, withinTenant } from './tenant-bounds.ts';
 
 export interface Attempt {
-  /** The name of the request, and the name by which whitelists know it. */
+  /** `listedAs` is the name of the request in whitelists. */
   readonly request: string;
   readonly listedAs: string;
   readonly remote: Address;
   /** The user that the caller claims to be; empty if it claims none. */
   readonly userName: string;
   readonly user: KnownUser | undefined;
-  /** Returns undefined if the caller is that user. */
+  /** Authenticates the caller. Returns undefined if the caller really is `userName`. */
   readonly identify: (refusesStranger: () => boolean) => Stranger | undefined;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
-  /** The field in which a dashboard names a person, and what that person needs. */
+  /** The header field in which a dashboard names a person, and the rights that the person needs. */
   readonly person?: { readonly field: string; readonly needs: Attempt['needs'] } | undefined;
   /** Whether the request is logged when it is allowed. */
   readonly isChange: boolean;
-  /** Refused also with `accessLogOnly`. */
+  /** If true, a failed check refuses the request even if `accessLogOnly` is set. */
   readonly isAlwaysChecked?: boolean;
   /** What the request changes, unless it is a topic or group: a user, a broker or a key. */
   readonly subject?: string | undefined;
@@ -50,12 +50,12 @@ const OF_TENANT_ADMINS = {
 };
 const compiled = new WeakMap<StoredUser, readonly Rule[]>();
 
-/** Rights are checked when a request arrives, so with authentication none may wait for long. */
+/** The longest time a request may be held. Limited because rights are checked only on arrival. */
 export function waitMsMaxOf({ authenticationEnabled }: AccessSettings): number {
   return authenticationEnabled ? 30_000 : Number.POSITIVE_INFINITY;
 }
 
-/** Whether strangers are served requests of this kind. */
+/** Whether unauthenticated callers may make requests of this kind. */
 export function isOpenToAll(settings: AccessSettings, listedAs: string): boolean {
   const { accessLogOnly, authenticationEnabled, authenticationWhitelist } = settings;
   if (!authenticationEnabled || accessLogOnly) return true;
@@ -104,7 +104,7 @@ export class Guard {
     return !this.#unauthenticated.has(listedAs);
   }
 
-  /** Whether an allowed request of this kind comes from the user that it names. */
+  /** Whether requests of this kind are served only if their user is authenticated. */
   verifies(listedAs: string): boolean {
     return !this.#settings.accessLogOnly && !this.#unauthenticated.has(listedAs);
   }
@@ -115,7 +115,7 @@ export class Guard {
     return authorizationEnabled && !accessLogOnly && !this.#unauthorized.has(listedAs);
   }
 
-  /** Whether a user that has signed in may do all that is needed. */
+  /** Whether the rules of an authenticated user allow all the `needs`. */
   permits(user: StoredUser, needs: readonly Need[], host: string): boolean {
     if (user.userStatus !== 'enable') return false;
     if (user.userType === 'Super' || !this.#settings.authorizationEnabled) return true;
@@ -133,7 +133,7 @@ export class Guard {
       if (attempt.isChange) this.#noteChange(attempt, { person });
       return undefined;
     }
-    // Only the log names the resource: it may be the topic of somebody else's message.
+    // The refusal hides the resource, which may be the topic of another user's message. The log has it.
     const resource = `${need.type}:${shown(need.name)}`;
     const reason = `The person's role and names give no permission for this ${attempt.request}.`;
     return this.#refuse('authorization', reason, attempt, { person, resource });
@@ -167,7 +167,7 @@ export class Guard {
   }
 }
 
-/** Whether the user may do this, if its address does not matter. */
+/** Whether the user has the permission, ignoring restrictions on the source address. */
 export function isEverPermitted(user: StoredUser | undefined, need: Need): boolean {
   if (user?.userStatus !== 'enable') return false;
   if (user.userType === 'Super') return true;
@@ -178,7 +178,7 @@ export function isEverPermitted(user: StoredUser | undefined, need: Need): boole
   return open !== undefined && findRule(rules, open, '')?.isAllowed === true;
 }
 
-/** The rule that decides about a need of a user. Without a rule, the need is denied. */
+/** The rule that allows or denies `need` for the user. If there is no rule, the need is denied. */
 export function findRuleOf(user: KnownUser, need: Need, host: string): Rule | undefined {
   const open = openPartOf(user, need);
   return open && findRule(compiledRulesOf(user), open, host);
@@ -203,7 +203,9 @@ function compiledRulesOf(user: StoredUser): readonly Rule[] {
   return rules;
 }
 
-/** The journal holds the passwords, which stay valid after the cluster is closed. */
+/**
+ * Whether the request names the metadata journal, whose passwords stay valid once access is enforced.
+ */
 function namesJournal({ needs }: Attempt): boolean {
   try {
     return needs().some(({ type, name }) => type === 'Topic' && name === METADATA_JOURNAL_TOPIC);

@@ -1,7 +1,7 @@
 /**
- * The permissions that a remoting request needs. They follow from its row in the table of requests:
- * its actions, for each topic and group in its header, or for the cluster if it names none. The
- * table here adds the names that are in a body, or in a stored message.
+ * The permissions that a remoting request needs. The request's row in the table of requests lists
+ * actions. They are needed on each topic and group in the header, or on the cluster if the header names
+ * none. The table in this file adds the names from the request's body or from a stored message.
  */
 import {
   assignmentRequest,
@@ -49,19 +49,19 @@ export interface NeedContext {
   readonly clusterName: string;
   /** The topic of the message at a log offset; undefined if there is none, or no log. */
   readonly topicAt: (logOffset: number) => string | undefined;
-  /** Like `topicAt`. Null: the message is not loaded, and the request is checked again when it is. */
+  /** Like `topicAt`, but null if the message is not in memory. The check is repeated after loading. */
   readonly loadedTopicAt?: (logOffset: number, command: Command) => string | null | undefined;
-  /** Whether pops read retry topics with names in the first format. If absent, assume that they do. */
+  /** Whether pops read retry topics named `%RETRY%group_topic`. If absent, assume that they do. */
   readonly popsOldRetryTopics?: () => boolean;
   readonly retryOwners?: RetryOwnersPort;
-  /** Whether a message goes to the light queues that it names. */
+  /** Whether the broker adds a message to the light queues that the message names. */
   readonly hasLightQueues?: boolean;
 }
 
 interface Names {
   readonly topics?: readonly (string | undefined)[];
   readonly groups?: readonly (string | undefined)[];
-  /** The topic of the message whose offset the request has. */
+  /** The topic of the stored message at the offset that the request gives. */
   readonly storedTopic?: string | undefined;
   /** Topics that the request does not act on, but that its groups will show. */
   readonly shownTopics?: readonly (string | undefined)[];
@@ -69,7 +69,7 @@ interface Names {
 
 type FindNames = (command: Command, context: NeedContext) => Names;
 
-/** Bounds the work for a name; no topic is longer. */
+/** Limits the work for one name. No valid topic name is longer. */
 const TOPIC_LENGTH_MAX = 255;
 
 const offsetInHeader = ({ fields }: Command): number => Number(fields['offset']);
@@ -77,7 +77,7 @@ const offsetInHeader = ({ fields }: Command): number => Number(fields['offset'])
 const offsetInId = ({ fields }: Command): number =>
   parseOffsetMessageId(fields['msgId'] ?? '').logOffset;
 
-/** For a request that may name an old message. If that message is missing, `otherwise` gives the names. */
+/** Finds the topic of a message that may be on disk. If it is missing, `otherwise` gives the names. */
 const loadedAt =
   (offsetOf: (command: Command) => number, otherwise?: (command: Command) => Names): FindNames =>
   (command, { loadedTopicAt, topicAt }) => {
@@ -91,7 +91,7 @@ const ofLocks: FindNames = ({ body }) => {
   return { groups: [consumerGroup], topics: mqSet.map(({ topic }) => topic) };
 };
 
-/** A request with a row here needs nothing for the cluster. */
+/** Finds the names outside the header. A request listed here needs no right on the cluster. */
 const moreNames: Readonly<Record<string, FindNames | undefined>> = {
   HEART_BEAT: ({ body }) => {
     const consumers = body.length === 0 ? [] : heartbeatData.decode(body).consumerDataSet;
@@ -129,7 +129,7 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     groups: groupDeletions.decode(body).groupNameList,
   }),
   VIEW_MESSAGE_BY_ID: loadedAt(offsetInHeader),
-  // A compacted topic has messages that are not in the log.
+  // A message of a compacted topic may have left the log. Then the header gives its topic.
   CONSUMER_SEND_MSG_BACK: loadedAt(offsetInHeader, ({ fields }) => ({
     topics: [fields['originTopic']],
   })),
@@ -163,7 +163,7 @@ export function needsOf(
   const { actions = [] } = row;
   const more = moreNames[name]?.(command, context);
   const groups = namesOf(inHeader(row, command, 'group'), more?.groups);
-  // The answer to a check names the topic in which the message waits.
+  // A producer's answer to a transaction check names `HALF_TOPIC`, which needs no right.
   const isNamed = (topic: string): boolean => name !== 'END_TRANSACTION' || topic !== HALF_TOPIC;
   const topics = namesOf(inHeader(row, command, 'topic').filter(isNamed), more?.topics);
   if ([...topics].some(feedsLightQueues)) {
@@ -189,7 +189,7 @@ export function needsOf(
   ];
 }
 
-/** All tools share one group. A pull can also commit an offset, and then it is not only a read. */
+/** Whether the request only reads, in the group that all tools share. A committing pull does not. */
 export function isReadOfTool(
   name: string,
   group: string | undefined,
@@ -201,15 +201,15 @@ export function isReadOfTool(
   return Number.isSafeInteger(sysFlag) && (sysFlag & PULL_FLAG.commitOffset) === 0;
 }
 
-/** The keys of the fields that decide a request's needs; undefined if the needs depend on more. */
+/** The header keys that determine a request's needs; undefined if the header is not enough. */
 export function resourceKeysOf(name: string, { request }: RequestRow): string[] | undefined {
   if (moreNames[name] !== undefined) return undefined;
   return request.rows.flatMap(({ key, field }) => (field.resource === undefined ? [] : key));
 }
 
 /**
- * A retry topic counts as its group, whose consumers may also send to it. The queue of a lite topic
- * counts as its parent.
+ * The need for a topic. A retry topic needs a right on its group, whose consumers may also send to the
+ * topic. The queue of a lite topic needs a right on the parent topic.
  */
 export function topicNeed(topic: string, actions: readonly Action[]): Need {
   if (!isRetryTopic(topic)) {
@@ -220,7 +220,7 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   return { type: 'Group', name, actions: ofGroup, isForRetries: true };
 }
 
-/** A tenant may read the rates of a topic and of a group in it, which the verdicts on a group use. */
+/** Lets a tenant read the rates of a topic and of a group in it. Verdicts on a group use them. */
 function ofStatistic(name: string, { fields }: Command): Pick<Need, 'ofTenants'> {
   if (name !== 'VIEW_BROKER_STATS_DATA') return {};
   const [topic = '', ...groups] = (fields['statsKey'] ?? '').split('@', 3);
@@ -244,7 +244,7 @@ function inHeader({ request }: RequestRow, { fields }: Command, resource: string
   });
 }
 
-/** The light queues that a sent message names. A lite topic counts as its parent in the header. */
+/** The light queues that a sent message names. For a lite topic, the header's parent topic counts. */
 function lightQueuesOf(name: string, { fields }: Command, context: NeedContext): string[] {
   if (context.hasLightQueues !== true || !name.startsWith('SEND_')) return [];
   // The short form of the header calls the properties `i`.
@@ -272,7 +272,7 @@ function pairOf({ topic, consumerGroup }: { topic: string; consumerGroup: string
   return { topics: [topic], groups: [consumerGroup] };
 }
 
-/** The topic whose rules decide about the messages in `topic`. For retries, their owner decides. */
+/** The topic whose rules apply to the messages in `topic`. A retry topic follows its owner. */
 function ownedTopic(topic: string, groups: ReadonlySet<string>, context: NeedContext): string {
   if (!isRetryTopic(topic)) return topic;
   const { popsOldRetryTopics, retryOwners } = context;
@@ -295,7 +295,7 @@ function poppedTopic(
 ): string {
   if (!isRetryTopic(topic)) return topic;
   const rest = topic.slice(topic.indexOf('%', 1) + 1, TOPIC_LENGTH_MAX);
-  // A name with a plus is in the second format.
+  // A name with a plus has the second format, `%RETRY%group+topic`, which is not ambiguous.
   if (groups.has(rest) || rest.includes('+')) return topic;
   for (let end = rest.indexOf('_'); end > 0; end = rest.indexOf('_', end + 1)) {
     const group = rest.slice(0, end);

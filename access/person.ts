@@ -1,6 +1,7 @@
 /**
- * A dashboard signs as its own user. In a field, it names the person for whom it calls, with that
- * person's rules. A request must pass the rules of both, so the field can only take rights away.
+ * A dashboard signs requests as its own user. A header field names the person for whom the dashboard
+ * calls, and lists that person's rules. A request must pass the rules of both the user and the person,
+ * so the field can only take rights away.
  */
 import {
   type Action,
@@ -22,8 +23,8 @@ const FIELD_LENGTH_MAX = 262_144;
 const NEEDS_MAX = 100;
 
 /**
- * `allowed` has actions, such as `Get,List`, with their resources. The person manages the users and
- * grants of the tenant `administered`, and no others. The result is ASCII.
+ * Builds the header field, in ASCII. `allowed` maps actions, such as `Get,List`, to their resources.
+ * The person may manage users and grants only in the tenant `administered`.
  */
 export function formatPerson(
   name: string,
@@ -70,8 +71,9 @@ export function findUnmetNeed({ rules }: NamedPerson, needs: readonly Need[]): N
 }
 
 /**
- * Everybody may look at the cluster, but only an admin at its users. `Get` is enough to look at a
- * queue. `Sub` is enough to move offsets, so that a granted topic needs no `Update`.
+ * The actions that a person needs for a request. Everybody may view the cluster, but only an admin may
+ * view users. `Get` is enough to view a queue. `Sub` is enough to move offsets, so that a granted topic
+ * needs no `Update`.
  */
 export function actionsOfPerson(
   request: string,
@@ -86,7 +88,7 @@ export function actionsOfPerson(
     : actions;
 }
 
-/** A system topic is covered by a rule for all names or for its exact name, but by no other prefix. */
+/** Only a rule for all names or for the exact name covers a system topic. A prefix rule does not. */
 function allows(rules: readonly Rule[], need: Need): boolean {
   const rule = findRule(rules, need, '');
   if (need.type !== 'Topic' || !isSystemTopic(need.name)) return rule !== undefined;

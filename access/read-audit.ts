@@ -1,19 +1,20 @@
 /**
- * Bounds the records of who has read which messages, without dropping a read. In each period, the first
- * reads of a reader get a record each. Later reads are summed up for each topic, with ranges that
- * contain all their offsets. Callers name only readers that have signed in, and topics that exist.
+ * Limits the number of audit records about who has read which messages, but leaves out no read. In each
+ * period, a reader's first reads get one record each. Later reads get one summary for each topic, with
+ * ranges that contain all offsets read. Callers must pass only authenticated readers and existing
+ * topics.
  */
 import type { Clock, Timer } from '../runtime/mod.ts';
 
 const PERIOD_MS = 10_000;
 const SINGLE_READS_MAX = 20;
 const TOPICS_A_RECORD = 100;
-/** Further places of a topic share the range of `*`. */
+/** Maximum number of ranges for one topic. Further queues share one range with the key `*`. */
 const PLACES_MAX = 64;
-/** With this many topics and ranges in memory, the period ends early. */
+/** The period ends early when this many topics and ranges are in memory. */
 const ENTRIES_MAX = 100_000;
 
-/** The first and the last offset, by a place such as a queue. */
+/** The first and the last offset that were read. The key says where, for example in which queue. */
 export type ReadRanges = Map<string, readonly [first: number, last: number]>;
 
 interface TopicSum {
@@ -42,7 +43,7 @@ export class ReadAudit<Reader> {
     this.#write = writeSummary;
   }
 
-  /** Returns whether the caller must record the read itself. Otherwise a summary will have it. */
+  /** Returns true if the caller must record the read itself, false if a summary will include it. */
   note(reader: Reader, topic: string, ranges: ReadRanges): boolean {
     if (this.#entries >= ENTRIES_MAX) this.flush();
     this.#timer ??= this.#clock.after(PERIOD_MS, () => this.flush());

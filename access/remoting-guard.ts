@@ -57,10 +57,10 @@ type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row
 export type FindUser = (name: string) => StoredUser | undefined;
 
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
-/** Noted at the check, because the caller may be changed or deleted before its request is served. */
+/** The tenant of each request. Saved during the check, because the user may change before serving. */
 const administered = new WeakMap<Command, string>();
 
-/** The tenant within which the handler of a request with `isForTenants` must stay, if there is one. */
+/** For a request with `isForTenants`: the tenant to which its handler is restricted, if any. */
 export function findAdministered(command: Command): string | undefined {
   return administered.get(command);
 }
@@ -110,7 +110,7 @@ export class RemotingGuard {
     return signIn;
   }
 
-  /** Why the request is refused; undefined if it is served. After a promise, ask again. */
+  /** Why the request is refused; undefined if it is allowed. If a promise, await it and call again. */
   check(command: Command, connection: Closable, findUser: FindUser): Decision {
     const { fields } = command;
     const signer = findUser(fields[ACCESS_KEY] ?? '');
@@ -144,7 +144,7 @@ export class RemotingGuard {
     return isVerified ? (fields[ACCESS_KEY] ?? '') : '';
   }
 
-  /** The same as `check` for the user that has signed the request, whatever client it names. */
+  /** Like `check`, but checks the user that signed the request, not the client that it names. */
   checkSigner(command: Command, connection: Closable, user: StoredUser | undefined): Decision {
     const { [ACCESS_KEY]: userName = '', [SECURITY_TOKEN]: token } = command.fields;
     const signIn = this.signInOf(connection);
@@ -190,7 +190,8 @@ export class RemotingGuard {
       needs,
       person: this.#findPerson(known, command),
       isChange,
-      // A password that a stranger adds or reads would stay valid after the cluster is closed.
+      // Always checked: a password that a stranger adds or reads would stay valid once access is
+      // enforced.
       isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request.startsWith('COPY_'),
       subject: isChange ? subjectOf(command) : undefined,
     });
@@ -211,7 +212,7 @@ function whyReconnect(command: Command, signIn: SignIn): Failure | undefined {
   return new Failure('GoAway', 'The certificate of this connection expires soon: connect again');
 }
 
-/** Returns whether the user itself administers a tenant. A person can only narrow its rights. */
+/** Saves the request's tenant. Returns whether the user (not a named person) administers a tenant. */
 function noteAdministered(command: Command, user: StoredUser | undefined): boolean {
   const tenant = user?.tenant ?? findTenantOfPerson(command.fields[PERSON]);
   if (tenant !== undefined) administered.set(command, tenant);
@@ -224,8 +225,9 @@ function subjectOf({ fields }: Command): string | undefined {
 }
 
 /**
- * The check of a name server, a controller or a container, which know only the users of their
- * options. So the requests of applications are open. Undefined if authentication is off.
+ * The access check of a name server, a controller or a container; undefined if authentication is off.
+ * These servers know only the users in their options, so they do not check the requests of
+ * applications.
  */
 export function configuredAccess(
   parts: GuardParts & { readonly disk: Disk; readonly random: Random },

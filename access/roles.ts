@@ -3,11 +3,11 @@ import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts';
 
 export interface KnownUser extends StoredUser {
-  /** Only for the user of the servers (`any`), and for the identities that are derived from it. */
+  /** Set only for the servers' own user (`any`) and for the role identities derived from that user. */
   readonly role?: ServerRole | 'any';
   /** The option that defines the user, if no request may change it. */
   readonly fixedBy?: string;
-  /** The tenant that `tenant` names. While this server lacks the tenant, the user has no access. */
+  /** The user's tenant. If this server does not know the tenant yet, the user has no access. */
   readonly bounds?: TenantInfo | undefined;
 }
 

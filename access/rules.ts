@@ -20,7 +20,7 @@ const DECISIONS = ['Allow', 'Deny'] as const;
 const POLICY_TYPES = ['Custom', 'Default'] as const;
 const RESOURCE_LENGTH_MAX = 300;
 const RANGES_MAX = 100;
-/** Other internal topics hold the messages of all topics, or can deliver to any topic. */
+/** System topics that are not internal. The others hold or deliver messages of any topic. */
 const PUBLIC_TOPICS: ReadonlySet<string> = new Set([
   AUTO_CREATE_TOPIC,
   BENCHMARK_TOPIC,
@@ -38,7 +38,7 @@ export interface Need {
   readonly isForRetries?: boolean;
   /** The request reads in the group of the tools, and changes nothing there. */
   readonly isReadOfTool?: boolean;
-  /** The needs that apply instead to the users of a tenant, who have no right on the cluster. */
+  /** For users of a tenant, these needs replace this one, because they have no right on the cluster. */
   readonly ofTenants?: readonly Need[];
 }
 
@@ -46,14 +46,14 @@ export interface Rule {
   readonly entry: PolicyEntry;
   readonly isDefault: boolean;
   readonly isAllowed: boolean;
-  /** Undefined for all types. */
+  /** Undefined if the rule applies to all resource types. */
   readonly type: Need['type'] | undefined;
-  /** A whole name, or the start of names; empty for all. */
+  /** A whole name or a prefix. Empty if the rule applies to all names. */
   readonly name: string;
   readonly isPrefix: boolean;
   /** In lower case. */
   readonly actions: readonly string[];
-  /** Empty for all addresses. */
+  /** Empty if the rule applies to all source addresses. */
   readonly sources: readonly AddressRange[];
 }
 
@@ -72,11 +72,11 @@ export function rulesOf(policies: readonly Policy[]): Rule[] {
   );
 }
 
-/** The rule that decides. Without a rule, the request is denied. */
+/** The rule that allows or denies the need. If there is no rule, the request is denied. */
 export function findRule(rules: readonly Rule[], need: Need, host: string): Rule | undefined {
   const { type, name, actions } = need;
   const isInternal = type === 'Topic' && isSystemTopic(name) && !PUBLIC_TOPICS.has(name);
-  // The journal holds the passwords.
+  // No rule gives access to the metadata journal, because it holds the passwords.
   if (isInternal && name === METADATA_JOURNAL_TOPIC) return undefined;
   return rules.find(
     (rule) =>
@@ -87,7 +87,7 @@ export function findRule(rules: readonly Rule[], need: Need, host: string): Rule
   );
 }
 
-/** The need for `action` on one resource, both given as people write them. Throws a `Failure`. */
+/** Parses an action and one resource, as a person types them, into a need. Throws a `Failure`. */
 export function needOf(action: string, resource: string): Need {
   const { type, name, isPrefix } = parseResource(resource);
   if (type === undefined || isPrefix) {

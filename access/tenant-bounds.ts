@@ -1,6 +1,6 @@
 /**
- * What the users of a tenant can reach, whatever their rules say: topics and groups with one of its
- * prefixes, and the topics that were granted to it. Pure.
+ * What the users of a tenant can access at most, whatever their rules say: topics and groups that start
+ * with a prefix of the tenant, and topics that were granted to the tenant. The functions are pure.
  */
 import type { PolicyEntry, TenantInfo } from '../protocol/bodies/mod.ts';
 import { type Action, isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
@@ -10,14 +10,14 @@ export type TenantBounds = Pick<TenantInfo, 'name' | 'prefixes' | 'received'>;
 
 export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 
-/** Retries, dead letters and light queues belong to the tenant of the name after these marks. */
+/** Prefixes of retry topics, dead-letter topics and light queues. The rest decides the tenant. */
 const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
 /**
- * A client names all its topics in one of these requests, or does not start if one fails. These
- * requests carry no message. They need no right on a topic that is or was granted, so the topic's owner
- * cannot stop the client.
+ * Requests that need no right on a topic that is or was granted. A client names all its topics in these
+ * requests, or does not start if one of them fails. So a topic's owner could otherwise stop the whole
+ * client by revoking the grant. These requests carry no message.
  */
 const FOR_WHOLE_CLIENT: ReadonlySet<string> = new Set([
   'HEART_BEAT',
@@ -43,7 +43,7 @@ export function ownsName({ prefixes }: Pick<TenantBounds, 'prefixes'>, name: str
   return prefixes.some((prefix) => part.startsWith(prefix));
 }
 
-/** Returns a quick search for the tenant of a name. The longest prefix decides. */
+/** Returns a fast function that finds the tenant of a name. The longest matching prefix wins. */
 export function indexOwners<Tenant extends Pick<TenantBounds, 'prefixes'>>(
   tenants: readonly Tenant[],
 ): (name: string) => Tenant | undefined {
@@ -80,7 +80,7 @@ export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need
   return actions.length === 0 ? undefined : { ...need, actions };
 }
 
-/** What a request needs from a user of the tenant. Tools read in a group that nobody owns. */
+/** Adapts a request's needs to a user of the tenant. Reads in the tools' group need no group right. */
 export function needsInTenant(tenant: TenantInfo, request: string, needs: readonly Need[]): Need[] {
   const actions = findActionsOnGranted(request, needs);
   return needs.flatMap((need) => {
@@ -111,7 +111,7 @@ export function describeBounds({ prefixes }: Pick<TenantBounds, 'prefixes'>): st
   return `expected a topic or group that starts with ${prefixes.join(' or ')}, or a topic whose owner has granted that`;
 }
 
-/** As for people of the dashboard: `Sub` is enough to move offsets, and `Get` for a tool to read. */
+/** On a granted topic, `Sub` is enough to move offsets, and `Get` is enough for a tool to read. */
 function findActionsOnGranted(request: string, needs: readonly Need[]): Action[] | undefined {
   if (request === 'INVOKE_BROKER_TO_RESET_OFFSET') return ['sub'];
   return needs.some((one) => one.isReadOfTool) ? ['sub', 'get'] : undefined;
@@ -123,7 +123,7 @@ function wasGranted(tenant: TenantInfo, name: string): boolean {
   return isListed && !ownsName(tenant, name);
 }
 
-/** Whoever may consume a topic may also look at it. */
+/** The actions that the tenant was granted on a topic. `Sub` includes the right to view the topic. */
 function grantedActions({ received }: TenantBounds, name: string): string[] {
   const { actions = [] } = received.find(({ topic }) => topic === name) ?? {};
   return actions.flatMap((one) => (one === 'Sub' ? ['sub', 'get'] : one.toLowerCase()));

@@ -1,6 +1,7 @@
 /**
  * Ends a client's open calls or connections when its token or certificate expires, unless the client
- * has shown a newer one for the same user. Bound: closed entries are dropped within `SWEEP_MS_MAX`.
+ * has presented a newer token or certificate for the same user. Closed entries are dropped within
+ * `SWEEP_MS_MAX`.
  */
 import type { Clock } from '../../runtime/mod.ts';
 
@@ -48,7 +49,7 @@ export class Expiry<Client, Open> {
     if (endMs === Number.POSITIVE_INFINITY) this.#clients.get(client)?.delete(userName);
   }
 
-  /** The last token with which a client has signed in, if the client has something open. */
+  /** The client's last valid token; undefined if the client has no open call or connection. */
   findToken(client: Client, userName: string): string | undefined {
     return this.#clients.get(client)?.get(userName)?.token;
   }

@@ -1,8 +1,9 @@
 /**
- * How long the next sign-in of a user from an address must wait. Each failure adds to a debt that
- * shrinks with time. Servers and the dashboard each have their own pace.
+ * Computes how long the next sign-in of a user from an address must wait. Each failure adds to a "debt"
+ * in milliseconds, which shrinks with time. Servers and the dashboard use different rates.
  *
- * Bound: pairs of address and name share `COUNTERS` debts. The salt hides which pairs share a debt.
+ * Bound: all pairs of address and name are hashed to `COUNTERS` debts. A salt hides which pairs
+ * collide.
  */
 import { createHash } from 'node:crypto';
 import { findIp } from '../../protocol/mod.ts';
@@ -11,7 +12,7 @@ import type { Clock, Random } from '../../runtime/mod.ts';
 interface Pace {
   /** What a failure adds to the debt. */
   readonly failureMs: number;
-  /** The debt that causes no wait. */
+  /** The largest debt that causes no wait. */
   readonly freeMs: number;
   readonly debtMsMax?: number;
 }
@@ -22,7 +23,7 @@ export class FailedSignIns {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #pace: Pace;
-  /** By counter: the time at which its debt will be 0. */
+  /** For each counter, the time at which its debt will be 0. */
   readonly #endsMs = new Map<number, number>();
   #lastEndMs = 0;
   #salt: Buffer | undefined;
@@ -40,7 +41,7 @@ export class FailedSignIns {
     return Math.max(0, endMs - freeUntilMs);
   }
 
-  /** Counts a failure. The returned function takes the failure back. */
+  /** Counts a failure. Returns a function that undoes this. */
   add(host: string, name: string): () => void {
     const { failureMs, debtMsMax = Number.POSITIVE_INFINITY } = this.#pace;
     const nowMs = this.#clock.monotonicMs();

@@ -1,8 +1,8 @@
 /**
- * One issuer of tokens, with its present keys. While the keys cannot be read, the last ones stay valid.
+ * One issuer of tokens and its current keys. If the keys cannot be read, the previous keys stay valid.
  *
- * Bound: anybody can name an unknown key, so keys are read at most once in `PAUSE_MS`. A token waits
- * for that read; if it were refused meanwhile, a stranger could keep a new key out.
+ * Bound: anybody can send a token with an unknown key, so keys are read at most once in `PAUSE_MS`.
+ * Such a token waits for the next read. Otherwise an attacker could keep a new key from being loaded.
  */
 import type * as Jose from 'jose';
 import { Failure } from '../../protocol/mod.ts';
@@ -26,11 +26,11 @@ export interface Claims {
   readonly endMs: number;
 }
 
-/** With HMAC, whoever can verify a token can also make one. */
+/** HMAC is left out, because whoever can verify an HMAC token can also forge one. */
 const ALGORITHMS = 'RS256 RS384 RS512 PS256 PS384 PS512 ES256 ES384 ES512 EdDSA Ed25519'.split(' ');
 const PAUSE_MS = 1000;
 const DISCOVERY_MS = 300_000;
-/** Less than the timeout of clients. */
+/** How long a token may wait for keys. This is shorter than the timeout of clients. */
 const WAIT_MS_MAX = 2000;
 const NO_KEY = 'no key of the issuer has signed it';
 
@@ -44,10 +44,10 @@ export class Issuer {
   #keySet: ReturnType<typeof Jose.createLocalJWKSet> | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | undefined;
-  /** Keys are read only while tokens come. After a long pause, tokens wait for that read. */
+  /** True if no token has come for a long time, so the keys are old. Tokens then wait for new keys. */
   #isStale = false;
 
-  /** After `onChange`, earlier results of `verify` no longer count. */
+  /** `onChange` is called when earlier results of `verify` become invalid. */
   constructor(runtime: Runtime, settings: IssuerSettings, onChange: () => void) {
     this.settings = settings;
     this.#runtime = runtime;
@@ -88,7 +88,7 @@ export class Issuer {
         audience,
         issuer,
         requiredClaims: ['exp'],
-        // Each request compares the times with the clock of the `Runtime`.
+        // Turns off the library's time checks. Each request checks the times with the `Runtime` clock.
         currentDate: new Date(0),
         clockTolerance: Number.MAX_SAFE_INTEGER,
       });
@@ -96,7 +96,7 @@ export class Issuer {
       if (typeof sub !== 'string') return 'its claim "sub" is missing or wrong';
       return { subject: `${name}:${sub}`, startMs: nbf * 1000, endMs: exp * 1000 };
     } catch (error) {
-      // The library's errors may quote the token. A key that Node refuses gives errors of any class.
+      // Use our own texts: the library's errors may quote the token, and a bad key can throw any error.
       if (error instanceof errors.JWTClaimValidationFailed) {
         return `its claim "${error.claim}" is missing or wrong`;
       }

@@ -1,15 +1,15 @@
 /**
- * A user without a password gets a random password with a mark. Older servers treat it as a password
- * that no client knows. With an empty password they would let anybody sign.
+ * A user without a password is stored with a random password that has a special prefix. Older servers
+ * treat it as a password that no client knows. If it were empty, they would let anybody sign.
  */
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 
 const UNUSABLE = /^no-password:[\da-f]{48}$/;
-/** Sorts after all passwords, even unreadable ones, so it loses when equal versions are merged. */
+/** Sorts after every password, even an unreadable one, so it loses a merge of equal versions. */
 const WITHHELD = '\uffffwithheld:';
 
-/** Stands for a password that a broker cannot read or must not store. Random, for older servers. */
+/** A placeholder for a password that a broker cannot read or store. Random, so nobody can guess it. */
 export function makeWithheldPassword(random: Random): string {
   return WITHHELD + random.bytes(24).toString('hex');
 }

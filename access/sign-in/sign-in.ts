@@ -1,9 +1,10 @@
 /**
- * Decides whether the requests of one connection come from the user that they name. The proof is a
- * certificate, a token or a signature. Users are never found by a subject, so giving your own user the
- * subject of another client changes nothing for that client.
+ * Authenticates the requests of one connection by a certificate, a token or a signature. A user is
+ * always looked up by name, never by subject. So giving your own user the subject of another client
+ * does not affect that client.
  *
- * A request calls `prepare` until it returns nothing, and then `identify` without a pause.
+ * For each request, call `prepare` until it returns undefined, and then call `identify` in the same
+ * turn.
  */
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import {
@@ -17,9 +18,9 @@ import type { FailedSignIns } from './failed-sign-ins.ts';
 import { passwordsOf } from './passwords.ts';
 import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
 
-/** Ten failures cost nothing. The wait comes before the check: a guesser would not wait for a refusal. */
+/** The first ten failures cause no wait. Waits come before the check, so a guesser cannot skip them. */
 export const SERVER_PACE = { failureMs: 100, freeMs: 1000, debtMsMax: 10_000 };
-/** A new client of a proxy waits twice within its timeout of three seconds. */
+/** A new client of a proxy may wait twice, and both waits must fit into its 3 s timeout. */
 const WAIT_MS_MAX = 1000;
 
 export interface Peer {
@@ -34,18 +35,18 @@ export interface SignInParts {
 }
 
 export interface Claim {
-  /** Empty if the request names none. */
+  /** Empty if the request names no user. */
   readonly userName: string;
   readonly user: StoredUser | undefined;
   readonly token: string | undefined;
   readonly isSignedWith: (password: string) => boolean;
-  /** Why a correct signature is no longer valid. */
+  /** Returns the reason if a correct signature is too old to be accepted. */
   readonly whyOld?: (() => string | undefined) | undefined;
   /** For the later messages of a stream: the time at which its first message signed in. */
   readonly atMs?: number | undefined;
 }
 
-/** Without `isTold`, only the log gets the reason, because it may reveal whether the user exists. */
+/** Why authentication failed. `reason` may reveal if a user exists, so it is sent only if `isTold`. */
 export interface Stranger {
   readonly reason: string;
   readonly isTold?: boolean;
@@ -53,7 +54,7 @@ export interface Stranger {
   readonly isUnchecked?: boolean;
 }
 
-/** The clock of an issuer may be ahead. */
+/** A token is accepted this long before its start time, because the issuer's clock may be ahead. */
 const EARLY_MS = 60_000;
 const SHOWN_MAX = 256;
 const WRONG: Stranger = { reason: 'The signature is wrong.' };
@@ -72,20 +73,20 @@ export class SignIn {
   readonly peer: Peer;
   /** The user of the last request, if it has signed in. This user's next request does not wait. */
   userName: string | undefined;
-  /** When the proof of that request expires; infinite for a password. */
+  /** When the certificate or token of the last request expires; infinite for a password. */
   endMs = Number.POSITIVE_INFINITY;
   readonly #parts: SignInParts;
-  /** Set if that proof was the certificate, or else the token in `#tokenBytes`. */
+  /** The user of the last request, if it signed in by certificate or by the token in `#tokenBytes`. */
   #proved: StoredUser | undefined;
   #isByToken = false;
   #token: CheckedToken | undefined;
   #tokenBytes: Buffer | undefined;
-  /** A finished wait. It allows one check, which counts as failed from the start of the wait. */
+  /** A finished wait, which allows one check. Until the check, the attempt counts as a failure. */
   #waited: { userName: string; waitMs: number; takeBack: () => void } | undefined;
-  /** After a slowed failure, requests are refused instead of slowed, so that they do not pile up. */
+  /** Until this time, requests that would have to wait are refused, so that they do not pile up. */
   #refusesUntilMs = 0;
   #isUnchecked = false;
-  /** False if the connection began shortly before its certificate expires: the client has no newer one. */
+  /** False if the certificate was about to expire at connect time: the client then has no newer one. */
   #mayRenew: boolean;
 
   constructor(parts: SignInParts, peer: Peer) {
@@ -110,7 +111,7 @@ export class SignIn {
     return sleep(clock, waitMs).then(() => void (this.#waited = { userName, waitMs, takeBack }));
   }
 
-  /** Undefined if the request is from its user. A failure counts only if the request is refused. */
+  /** Returns undefined if the claim is true. Counts a failed sign-in only if the request is refused. */
   identify(claim: Claim, refusesStranger: () => boolean): Stranger | undefined {
     const { userName, user } = claim;
     if (userName === '') return whyNotEnabled(userName, user);
@@ -120,13 +121,13 @@ export class SignIn {
     this.userName = stranger === undefined ? userName : undefined;
     this.#endWait(userName);
     if (stranger === undefined) return undefined;
-    // A client whose token has expired must go on at once when it has the next token.
+    // An expired token is not counted as a guess, so the client can use its next token without a wait.
     const mayBeGuess = stranger.isTold !== true || passwordsOf(user).length > 0;
     if (mayBeGuess && refusesStranger()) this.#parts.failures.add(this.peer.remote.host, userName);
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
   }
 
-  /** For the fast path: whether the proof of the last request also holds with the token in this span. */
+  /** For the fast path: whether the last sign-in also holds for a request with the token in `buffer`. */
   isStillProved(user: StoredUser, buffer: Buffer, start: number, end: number): boolean {
     if (user !== this.#proved) return false;
     const nowMs = this.#parts.clock.wallMs();
@@ -134,7 +135,7 @@ export class SignIn {
     if (!this.#isByToken) return true;
     const token = this.#token;
     if (token === undefined || this.#parts.tokens?.isCurrent(token, nowMs) !== true) return false;
-    // Not from Node's pool, because this buffer would keep the pool alive.
+    // Avoids Node's buffer pool, because this long-lived buffer would keep a whole pool chunk alive.
     this.#tokenBytes ??= Buffer.alloc(Buffer.byteLength(token.text), token.text);
     return this.#tokenBytes.compare(buffer, start, end) === 0;
   }
@@ -211,7 +212,7 @@ export class SignIn {
     return reason === undefined ? undefined : { reason, isTold: true };
   }
 
-  /** Like the next method, returns the time at which the proof expires. */
+  /** Returns the time at which the certificate expires, or why it is not accepted. */
   #byCertificate({ atMs = this.#parts.clock.wallMs() }: Claim, subject: string): number | Stranger {
     const { names = [], endMs = 0 } = this.peer.tls ?? {};
     if (names.includes(subject)) return atMs < endMs ? endMs : expired('certificate', atMs - endMs);
@@ -240,7 +241,7 @@ export class SignIn {
   }
 }
 
-/** The texts keep the key words of RocketMQ's texts, because applications look for them. */
+/** The reasons contain the key words of RocketMQ's error texts, because applications look for them. */
 export function whyNotEnabled(
   userName: string,
   user: StoredUser | undefined,

@@ -1,7 +1,7 @@
 /**
- * The issuers that a server trusts, and the tokens that it has verified.
+ * The issuers that a server trusts, and a cache of the tokens that it has verified.
  *
- * Bound: `KEPT_BYTES_MAX` of tokens that an issuer has signed; the oldest are verified again.
+ * Bound: the cache holds `KEPT_BYTES_MAX` of correctly signed tokens, and evicts the oldest first.
  */
 import { Failure } from '../../protocol/mod.ts';
 import { DiskError, type Runtime, readText, SampledWarning } from '../../runtime/mod.ts';
@@ -23,11 +23,11 @@ export interface CheckedToken {
   readonly checkedMs: number;
 }
 
-/** The headers of a gRPC call may have 16 KiB. */
+/** A token must fit into the headers of a gRPC call, which are limited to 16 KiB. */
 export const TOKEN_LENGTH_MAX = 12_288;
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 const RELOAD_MS = 5000;
-/** The key of a refused token may come later. */
+/** A refusal is cached only this long, because the issuer may publish the token's key later. */
 const REFUSAL_MS = 1000;
 
 export class Tokens {
@@ -59,7 +59,7 @@ export class Tokens {
     this.#reloadIfDue(runtime.clock.wallMs());
   }
 
-  /** `nowMs` is by the wall clock, which the caller has read anyway. */
+  /** Whether a cached outcome is still valid. `nowMs` is wall clock time. */
   isCurrent({ checkedMs, generation, outcome }: CheckedToken, nowMs: number): boolean {
     this.#reloadIfDue(nowMs);
     if (generation !== this.#generation) return false;
@@ -80,7 +80,7 @@ export class Tokens {
   }
 
   async #verify(given: string, issuerName: string): Promise<CheckedToken> {
-    // A copy, because a part of a string keeps the whole string alive.
+    // Copies the token, because a substring would keep its whole source string in memory.
     const text = structuredClone(given);
     const generation = this.#generation;
     const outcome =

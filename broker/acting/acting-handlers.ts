@@ -1,4 +1,4 @@
-/** Requests between a configured master that returns and its slaves. */
+/** Handles the requests between a configured master that has come back and its slaves. */
 import { slaveProgress } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
@@ -13,7 +13,7 @@ export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly replication: Replication<ConfiguredRoles>;
   readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
-  /** Handles all requests except the call of a returning master. */
+  /** The default handler. It gets every such request that is not from a returning master. */
   readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
   readonly master: MasterSide;
   readonly slave: SlaveSide;

@@ -12,17 +12,17 @@ import {
 } from '../../protocol/mod.ts';
 
 const KEPT_FLAGS = SYS_FLAG.compressed | SYS_FLAG.multiTags | SYS_FLAG.compressionMask;
-/** The first broker has already decided that a retry is not a dead letter. */
+/** So high that the receiver never makes the message a dead letter. The first broker decided that. */
 const RETRIES_MAX = 2 ** 31 - 1;
 
-/** The header's `queueId` is the queue in this group. Returns undefined if the message names no topic. */
+/** The send header, with the queue id in this broker group; undefined if the message has no topic. */
 export function escapeHeaderOf(record: DecodedRecord, ownGroup: string) {
   const properties = parseProperties(record.properties);
   const topic = properties.get(PROPERTY.REAL_TOPIC);
   const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? 0);
   if (topic === undefined || !(queueId >= 0)) return undefined;
   const isHalf = record.topic === HALF_TOPIC;
-  // A delivered message must not wait again. For a timed message, `TIMER_OUT_MS` prevents that.
+  // Properties that would delay the message again. For a timed message, `TIMER_OUT_MS` prevents that.
   const waits = [
     PROPERTY.DELAY,
     PROPERTY.TRANSACTION,

@@ -1,7 +1,7 @@
 /**
- * Sends messages of this log to masters of other broker groups. A message that no master takes is tried
- * again every second, without a limit, and does not hold up other messages. A message that a master has
- * stored but not made safe is left to this group's master.
+ * Sends messages of this log to masters of other broker groups. If no master takes a message, it is
+ * retried every second, without a limit, and does not hold up other messages. If a master has stored a
+ * message but not flushed or replicated it, the message is left to this group's master.
  */
 import type { TopicRouteData } from '../../protocol/bodies/mod.ts';
 import {
@@ -29,11 +29,11 @@ import { escapeHeaderOf } from './escape-request.ts';
 
 const SENDS_MAX = 256;
 const SENDING_BYTES_MAX = 8_388_608;
-/** Longer than a master waits for its slaves by default, so that its answer is seen. */
+/** Longer than a master waits for its slaves by default, so that we get the master's answer. */
 const SEND_MS = 5000;
 /** Routes are read again and failed messages are tried again after this time. */
 const ROUND_MS = 1000;
-/** The message is in the log of that master, but a failover may cut it. Each attempt adds a copy. */
+/** Codes for a message that is stored, but may be lost in a failover. A retry would add a duplicate. */
 const UNSAFE = [
   responseCodes.FLUSH_DISK_TIMEOUT,
   responseCodes.FLUSH_SLAVE_TIMEOUT,
@@ -50,7 +50,7 @@ export interface EscapeSenderParts {
   readonly topics: Topics;
   readonly otherBrokers: Pick<OtherBrokers, 'findRoute'>;
   readonly client: Pick<RemotingClient, 'request'>;
-  /** Another master has acknowledged the message. */
+  /** Called when another master has acknowledged the message. */
   readonly onSent: (logOffset: number, isHalf: boolean) => void;
 }
 
@@ -87,7 +87,7 @@ export class EscapeSender {
     if (!this.#unsafe.has(logOffset)) this.#ready.add(logOffset);
   }
 
-  /** Forgets all messages. Sends that have begun still end, and only their success counts. */
+  /** Forgets all messages. Sends in flight continue, but their failures are ignored. */
   clear(): void {
     this.#clears++;
     this.#ready.clear();
@@ -124,7 +124,7 @@ export class EscapeSender {
         if (clears === this.#clears) this.#unsafe.add(logOffset);
         return;
       }
-      // After a cut of the log, another message may be at this offset.
+      // If the log was truncated meanwhile, another message may be at this offset.
       const present = clears === this.#clears ? record : findMessage(this.#parts.store, logOffset);
       if (present?.storeTimestamp !== record.storeTimestamp) return;
       this.#parts.onSent(logOffset, record.topic === HALF_TOPIC);
@@ -151,7 +151,7 @@ export class EscapeSender {
     }
     const body = Buffer.from(record.body);
     const masters = mastersOf(await this.#routeOf(topic), config.brokerName);
-    // Each round begins with another master, in case one of them refuses.
+    // Each round uses a different master, in case one master refuses the message.
     const master = masters[(queueId + this.#round) % masters.length];
     if (master === undefined) {
       throw new Failure('TopicNotFound', `no other master takes messages of topic ${topic}`);

@@ -1,13 +1,13 @@
 /**
- * Which waiting messages a slave has passed on to other broker groups ("escape"): ranges of messages,
- * except those that the slave still holds.
+ * Records which waiting messages a slave has passed on to other broker groups ("escape"). It holds
+ * ranges of messages, and as exceptions the messages that the slave has not sent yet.
  *
  * Invariant: a message counts as escaped only after another master has acknowledged it. So if this
  * record is lost or old, messages come twice, and none is lost.
  */
 import type { EscapedMessages } from '../../protocol/bodies/mod.ts';
 
-/** A master remembers this many hand-overs. It needs each only until it has caught up. */
+/** Number of slave reports that a master keeps. It needs a report only until it has caught up. */
 const TAKEN_MAX = 16;
 
 export class Escapes {
@@ -41,7 +41,7 @@ export class Escapes {
     };
   }
 
-  /** The log was cut, and other messages will get the places after its end. */
+  /** Call it after the log was truncated, because new messages will reuse the offsets after its end. */
   limitTo(logEnd: number, levelEnd: (level: number) => number): void {
     for (const [level, range] of this.delayed) range.end = Math.min(range.end, levelEnd(level));
     this.timed &&= { ...this.timed, logEnd: Math.min(this.timed.logEnd, logEnd) };
@@ -51,7 +51,7 @@ export class Escapes {
   }
 }
 
-/** On a master: the messages that slaves have passed on, which it must not deliver. Only in memory. */
+/** On a master: the messages that slaves have passed on, so the master skips them. Not saved. */
 export class TakenEscapes {
   #taken: readonly Escapes[] = [];
   /** True while the master waits for its slaves. It delivers nothing until then. */

@@ -1,7 +1,7 @@
 /**
- * The work of a slave for a master that is down: finds the delayed and timed messages that are due and
- * the transactions that need a check, and gives them to `EscapeSender`. An object lives as long as the
- * log does not change.
+ * The work that a slave does while its master is down. It finds due delayed and timed messages, and
+ * transactions that need a check, and gives them to `EscapeSender`. An `Escaping` object is valid only
+ * while the log does not change.
  *
  * Bound: while the sender has `HELD_MAX` messages, further ones wait in the log.
  */
@@ -20,7 +20,7 @@ import type { EscapeSender } from './escape-sender.ts';
 import type { Escapes } from './escapes.ts';
 
 const HELD_MAX = 10_000;
-/** This many messages for each delay level, for timed messages and for transactions. */
+/** Limit for one step. It applies to each delay level, to timed messages and to transactions. */
 const MESSAGES_AT_ONCE = 256;
 
 export interface EscapingParts {
@@ -75,7 +75,7 @@ export class Escaping {
       if (!store.isIntact(queue, range.end)) return;
       queue.entries(range.end, 1, entry);
       if (entry.count === 0 || !entry.isMessage(0)) {
-        // This log has lost the message. The master may have it, so no range must include it.
+        // This log has lost the message. The master may still have it, so start a new range after it.
         range = { from: range.end + 1, end: range.end + 1 };
         continue;
       }
@@ -114,7 +114,7 @@ export class Escaping {
     const isContinued =
       known?.logEnd === logEnd && known.fromMs <= fromMs && fromMs <= known.untilMs;
     const times = isContinued ? known : { fromMs, untilMs: fromMs };
-    // The master's log may begin earlier.
+    // Record where this log starts, because the master's log may begin earlier.
     escapes.timed = { ...times, logStart: store.minOffset, logEnd };
     return timers?.walkFrom(escapes.timed.untilMs);
   }

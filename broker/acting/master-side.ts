@@ -1,6 +1,7 @@
 /**
- * A configured master: takes the progress of its slaves. With `enableSlaveActingMaster` it does so
- * before it joins the routes ("pre-online"), and refuses sends while too few slaves are in sync.
+ * The part of a configured master that takes over the progress of its slaves. If
+ * `enableSlaveActingMaster` is set, the master does this before it joins the routes ("pre-online"), and
+ * refuses sends while too few slaves are in sync.
  */
 import type { SlaveCommit, SlaveProgress } from '../../protocol/bodies/mod.ts';
 import {
@@ -28,7 +29,7 @@ import type { LightOffsets } from './slave-commits.ts';
 const TICK_MS = 100;
 const ASK_MS = 1000;
 const WARN_MS = 10_000;
-/** Longer than a running slave needs to register with a name server that has restarted. */
+/** How long to look for slaves. A running slave registers with a restarted name server sooner. */
 const SEARCH_MS = 15_000;
 
 const WAITS = 'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline';
@@ -54,24 +55,26 @@ export interface MasterSideParts {
   readonly client: Pick<RemotingClient, 'request'>;
   /** Where this broker serves clients and slaves. */
   readonly addresses: { readonly masterAddress: string; readonly masterHaAddress: string };
-  /** Port to the slave side: what this broker has passed on when it was a slave. */
+  /** Returns the messages that this broker passed on to other groups while it was a slave. */
   readonly ownEscapes: () => SlaveProgress['escaped'];
-  /** Port to the registration: the broker may join the routes. */
+  /** Tells the registration that the broker may join the routes. */
   readonly onOnline: () => void;
-  /** Port to the transactions: some of them have moved to another group. */
+  /** Tells `transactions/` that some open transactions have moved to another broker group. */
   readonly onHalvesEscaped: () => void;
 }
 
 export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
-  /** A slave that has not applied the journal beyond this offset may have missed a reset. */
+  /** Log offset of the last offset reset. A slave whose journal is not past it may miss that reset. */
   #resetAt = 0;
-  /** Slaves with messages that this master has lost, by id. The master waits even if they are down. */
+  /**
+   * The slaves that have messages which this master has lost. It waits for them even if they are down.
+   */
   readonly #onlyCopies = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;
   #warnMs = 0;
-  /** When a name server has first answered. */
+  /** The time of the first answer from a name server. */
   #answeredMs: number | undefined;
 
   constructor(parts: MasterSideParts) {
@@ -107,7 +110,7 @@ export class MasterSide implements OffsetWatcher {
       if (lightOffsets.isQueue(halvesOf(commit.key)[0])) lightOffsets.takeFromSlave(commit);
       else this.#takeCommit(commit);
     }
-    // The log must have the commits before the slave is answered.
+    // Write the commits to the log before answering the slave.
     journal.flush();
     if (progress.escaped === undefined) return;
     escaped.take(progress.escaped);
@@ -134,7 +137,7 @@ export class MasterSide implements OffsetWatcher {
     const [name, group] = halvesOf(key);
     const topic = topics.find(name);
     if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax || offset < 0) return;
-    // A group that began on the slave is created here when its consumers come.
+    // If consumers first used the group on the slave, the master creates it when they connect here.
     const isNew = masterOffset === undefined && groups.mayCreate(group);
     if (groups.peek(group) === undefined && !isNew) return;
     const present = offsets.find(name, group, queueId);
@@ -183,7 +186,7 @@ export class MasterSide implements OffsetWatcher {
     }
   }
 
-  /** RocketMQ's slaves hand nothing over, and older versions of Gantry never act as master. */
+  /** True at once for RocketMQ and older Gantry slaves, because they have no progress to hand over. */
   async #hasHandedOver(id: number, slave: string): Promise<boolean> {
     const { addresses, client, config, replication } = this.#parts;
     const { startMs } = replication.elections;

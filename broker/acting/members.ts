@@ -43,7 +43,6 @@ export class Members {
     registration.askForMaster();
   }
 
-  /** The addresses of all brokers except `brokerId`. */
   othersThan(brokerId: number): string[] {
     return [...(this.addresses ?? [])].flatMap(([id, address]) => (id === brokerId ? [] : address));
   }

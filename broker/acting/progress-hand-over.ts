@@ -47,7 +47,7 @@ function partsOf({ commits, escaped }: SlaveProgress): SlaveProgress[] {
   }));
 }
 
-/** For RocketMQ and older versions: commits each offset that has not changed at the master. */
+/** For a RocketMQ or older Gantry master: commits each offset, unless the master has changed it. */
 async function commitEach(
   client: Client,
   { address }: FollowedMaster,

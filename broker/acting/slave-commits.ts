@@ -1,7 +1,7 @@
 /**
- * The offsets that consumers have committed at this slave, until its master has them. Meanwhile the
- * master's older offsets do not replace them, but a reset, a step back or a deletion on the master
- * does.
+ * Keeps the offsets that consumers have committed at this slave, until its master has them. An older
+ * offset from the master does not replace a kept offset. But if the master resets, lowers or deletes
+ * its offset, the master wins.
  *
  * Bound: one entry for each committed offset, and committed offsets have a limit. Offsets in light
  * queues are in no other table of a slave, and are limited by `KEYS_MAX`.
@@ -11,7 +11,7 @@ import type { GroupOffsets, SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { Failure, halvesOf } from '../../protocol/mod.ts';
 import { type ConsumerOffsets, type OffsetWatcher } from '../offsets/consumer-offsets.ts';
 
-/** With this many pairs of a topic and a group, no further pair is added for a light queue. */
+/** Once this many topic and group pairs are kept, new pairs of light queues are ignored. */
 const KEYS_MAX = 100_000;
 
 /** Port to the light queues. */
@@ -80,7 +80,7 @@ export class SlaveCommits implements OffsetWatcher {
 
   onReset(): void {}
 
-  /** Makes the commit the offset of its group on this slave. */
+  /** Sets the group's offset on this slave to the offset of `commit`. */
   restore(commit: SlaveCommit): void {
     this.#put(commit);
     if (this.#light.isQueue(halvesOf(commit.key)[0])) return;
@@ -89,7 +89,7 @@ export class SlaveCommits implements OffsetWatcher {
     this.#isRestoring = false;
   }
 
-  /** The master has decided about the `sent` commits. Later commits stay. */
+  /** Drops the `sent` commits, which the master has accepted or refused. Later commits stay. */
   forget(sent: readonly SlaveCommit[]): void {
     for (const commit of sent) {
       const known = this.#commits.get(commit.key)?.get(commit.queueId);
@@ -97,7 +97,10 @@ export class SlaveCommits implements OffsetWatcher {
     }
   }
 
-  /** The log was cut. Other messages will get the offsets after the end of a queue. */
+  /**
+   * Call it after the log was truncated, because new messages will reuse the offsets past a queue's
+   * end.
+   */
   limitTo(queueEnd: (topic: string, queueId: number) => number): void {
     for (const commit of this.all()) {
       const end = queueEnd(halvesOf(commit.key)[0], commit.queueId);

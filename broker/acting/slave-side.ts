@@ -1,9 +1,9 @@
 /**
- * A configured slave: keeps the progress that it makes without its master, acts for the master while
- * the master is down, and gives its progress to the master whenever it follows one.
+ * The part of a configured slave that works without the master. It keeps the slave's own progress, acts
+ * as master while the master is down, and hands the progress over whenever it follows a master.
  *
- * The progress is saved twice a second. It names places in the log, so a cut of the log shortens it,
- * and the shorter progress is saved at once.
+ * The progress is saved twice a second. It refers to offsets in the log. So when the log is truncated,
+ * the progress is shortened too, and saved at once.
  */
 import { type SlaveProgress, slaveProgress } from '../../protocol/bodies/mod.ts';
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
@@ -32,7 +32,7 @@ import { type LightOffsets, SlaveCommits } from './slave-commits.ts';
 const TICK_MS = 100;
 const ESCAPE_MS = 10;
 const SAVE_MS = 500;
-/** A master that is this much later than its heartbeat counts as lost. */
+/** The master counts as lost if its heartbeat is overdue by this time. */
 const LATE_MS = 1000;
 
 export interface SlaveSideParts {
@@ -59,11 +59,11 @@ export class SlaveSide implements Saved<SlaveProgress> {
   readonly #commits: SlaveCommits;
   readonly #sender: EscapeSender;
   #escapes = new Escapes();
-  /** The timer of the steps, and the end of the log that they read. */
+  /** The timer that runs `Escaping`, and the end of the log when it was started. */
   #escaping: { readonly timer: Timer; readonly logEnd: number } | undefined;
   #timers: Timer[] = [];
   #isHandingOver = false;
-  /** The start time of the master that has taken all commits that existed at some moment. */
+  /** Start time of the master that accepted a complete hand-over. Newer commits may exist. */
   #takenByStartMs: number | undefined;
   isUnsaved = false;
   /** Whether this slave stands in for its master. */
@@ -136,7 +136,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     this.#file.saveNow();
   }
 
-  /** For a former slave that is the master now: takes its progress, and empties the file. */
+  /** Call it when this slave has become master. Takes over its own progress and empties the file. */
   release(): SlaveProgress['escaped'] {
     this.#loadFile();
     const { commits, escaped } = this.toBody();
@@ -190,7 +190,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     return silentMs <= config.haSendHeartbeatInterval + LATE_MS;
   }
 
-  /** The slave acts only if both it and the name servers have lost the master. */
+  /** The slave acts as master only if neither the slave nor the name servers see the master. */
   #chooseToAct(hasMaster: boolean): void {
     const { config, members, runtime } = this.#parts;
     const firstId = Math.min(...(members.addresses?.keys() ?? []));

@@ -10,7 +10,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
 import type { Members } from './members.ts';
 
-/** Clients wait one second. */
+/** How long to wait for the other brokers. Clients time out after one second. */
 const ASK_MS = 700;
 
 type Names = 'LOCK_BATCH_MQ' | 'UNLOCK_BATCH_MQ';
@@ -50,7 +50,7 @@ export function strictLockHandlers(parts: StrictLockParts): LockHandlers {
   };
 }
 
-/** The bodies of the answers that come in time. */
+/** Sends the request to the other brokers of the group. Returns the bodies of timely answers. */
 async function askOthers(
   { client, members, role }: StrictLockParts,
   name: Names,

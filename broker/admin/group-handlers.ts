@@ -52,7 +52,7 @@ export interface GroupParts {
   /** `host:port` of this broker. */
   readonly address: string;
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
-  /** Port to all parts (`composition/deletions.ts`): removes what they keep for the group. */
+  /** Removes what all parts of the broker keep for the group (`composition/deletions.ts`). */
   readonly forgetGroup: (group: string, withOffsets: boolean) => Promise<void>;
 }
 
@@ -64,7 +64,6 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
   /** Answers once the change is on disk. */
   const done = () => metadata.saved().then(() => ({}));
   const putAll = (list: readonly SubscriptionGroupConfig[]) => {
-    // Check all groups before creating the first one.
     const changed = list.map((request) => changeGroup(groups.peek(request.groupName), request));
     groups.requireRoom(changed);
     for (const config of changed) groups.put(config);

@@ -1,8 +1,9 @@
 /**
- * The connections that tools see. A client that knew a new master as a slave is connected twice for a
- * while: by the broker's own address, and by the group address. Tools would mistake it for two
- * processes with one id. Two real processes would use the same address, so only one address is listed
- * for each id. Connections that a client has left after `GO_AWAY` are not listed either.
+ * Chooses the client connections that tools see. After a failover, a client may be connected to the new
+ * master twice for a while: by the broker's own address and by the group address. Tools would mistake
+ * it for two processes with one id. So for each id, only the connections to one broker address are
+ * listed; two real processes would use the same address. Connections that a client has left after
+ * `GO_AWAY` are not listed.
  */
 import type { Member } from '../clients/consumers.ts';
 

@@ -41,7 +41,7 @@ export interface OperationParts {
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
   readonly state: () => RuntimeFacts;
-  /** Port to the parts that must be told of changed options. `names` are the changed options. */
+  /** Tells the other parts of the broker the names of the options that have changed. */
   readonly onConfigChanged: (names: readonly string[]) => void;
   readonly store: RetentionStore;
   /** Deletes the queues of topics that no longer exist. */
@@ -82,7 +82,7 @@ export function operationHandlers(
       const entries = pageOf(all, header.offsetSeq, header.maxOffsetNum);
       const totalOffsetNum = entries === all ? undefined : all.size;
       const table = { ...offsets.toBody(), offsetTable: snapshotOfOffsets(entries) };
-      // Only our slaves have a cursor, and they read standard JSON faster.
+      // Only Gantry slaves send a cursor. They parse standard JSON faster than the legacy form.
       const form = cursor === undefined ? 'legacy' : 'standard';
       return {
         header: { changesCursor: cursor, totalOffsetNum },

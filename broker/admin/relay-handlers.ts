@@ -108,7 +108,7 @@ async function ask(
   { code, fields, body }: Relayed,
   timeoutMs: number,
 ): Promise<Command> {
-  // Otherwise the consumer could reuse the administrator's signature.
+  // Removes the administrator's signature, so that the consumer cannot reuse it.
   const { [ACCESS_KEY]: _user, [SIGNATURE]: _signature, ...unsigned } = fields;
   try {
     return await member.connection.call({ code, fields: unsigned, body }, timeoutMs);
@@ -138,7 +138,7 @@ function notOnline(group: string, clientId: string): Failure {
   return new Failure('InternalError', `The Consumer <${group}> <${clientId}> not online`);
 }
 
-/** With the caller's signature, a member could make requests as the caller. */
+/** Removes the caller's credentials, so that the consumer cannot use them to act as the caller. */
 function withoutCaller(fields: Relayed['fields']): Relayed['fields'] {
   return Object.fromEntries(Object.entries(fields).filter(([key]) => !ACCESS_FIELDS.includes(key)));
 }

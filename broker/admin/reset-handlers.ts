@@ -41,8 +41,8 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
       const ids = requireQueueIds(topic, queueId);
       const opened = store.whenLoaded(() => store.readEach(ids, (id) => topic.stored.queue(id)));
       const queues = opened instanceof Promise ? await whenFound(parts, topic, opened) : opened;
-      // Check all queues before changing the first. An offset can only be set for one queue; for
-      // all queues the time is used.
+      // Check all queues before changing any. An explicit offset applies only to a request for one
+      // queue. A request for all queues uses the timestamp.
       const found =
         queueId >= 0 && offset !== -1
           ? store.whenLoaded(() => queues.map((queue) => requireWithin(queue, offset)))
@@ -70,7 +70,7 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
     CLONE_GROUP_OFFSET: ({ header: { srcGroup, destGroup, topic } }) => {
       const cloned = topic === undefined ? offsets.topicsOf(srcGroup) : [topic];
       for (const name of cloned) {
-        // Such an entry is not the offset in the light queue, but only a pending reset of that offset.
+        // For a light queue, this table holds only a pending reset, which must not be copied.
         const isReset = isLightName(name) && offsets.findReset(name, srcGroup, 0) !== undefined;
         if (!isReset) offsets.copy(name, srcGroup, destGroup);
       }
@@ -113,7 +113,7 @@ function findByTime(store: ResetParts['store'], queues: readonly ConsumeQueue[],
     : store.times.search(queues, timeMs, 'LOWER');
 }
 
-/** The topic may be deleted while a request waits for the disk or the bucket. */
+/** Awaits `search`. Throws if the topic was deleted during the wait for the disk or the bucket. */
 async function whenFound<T>({ topics }: ResetParts, topic: Topic, search: Promise<T>): Promise<T> {
   const found = await search;
   if (topics.find(topic.name) === topic) return found;

@@ -1,6 +1,6 @@
 /**
- * Requests about RocksDB, in which RocketMQ can keep settings, consume queues and timers. Here they
- * are in files, so there is nothing to check, to export or to switch.
+ * Requests about RocksDB, in which RocketMQ can keep settings, consume queues and timers. Gantry keeps
+ * all of these in plain files, so there is nothing to check, to export or to switch.
  */
 import { rocksDbProgress } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';

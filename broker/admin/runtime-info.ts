@@ -1,6 +1,6 @@
 /**
- * The broker's description of itself for tools and dashboards: texts under RocketMQ's keys. Clients
- * parse some of them, so all keys that they know are present, even those without a meaning here.
+ * The broker's runtime info for tools and dashboards: strings under RocketMQ's keys. Clients parse some
+ * of the values, so every key that clients know is present, even if it means nothing in Gantry.
  */
 import type { StoreDisks } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
@@ -49,7 +49,7 @@ export interface RuntimeFacts {
   }[];
   /** Transactions that their producers have not ended. */
   readonly openTransactions: number;
-  /** What POP groups still need, if known, and the timed messages that only describe pops. */
+  /** The number of unacknowledged POP messages, if known, and of the timed messages that record pops. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
   /** Entries about the backups of the group, its tiered storage and its encryption keys, if it has any. */
@@ -74,7 +74,7 @@ const RATES: Readonly<Record<string, string>> = {
 };
 /** Number of samples in 10 s, 60 s and 600 s. */
 const WINDOWS = [1, 6, 60];
-/** The ranges of `putMessageDistributeTime`, with the first millisecond after each. */
+/** The ranges of `putMessageDistributeTime`, each with its exclusive upper bound. */
 const TIMES: readonly (readonly [range: string, endMs: number])[] = [
   ['<=0ms', 1],
   ['0~10ms', 10],
@@ -90,7 +90,7 @@ const TIMES: readonly (readonly [range: string, endMs: number])[] = [
   ['5~10s', 10_000],
   ['10s~', Number.POSITIVE_INFINITY],
 ];
-/** RocketMQ's thread pools whose requests never wait in this broker. */
+/** RocketMQ's thread pools for requests that Gantry never queues. */
 const POOLS = ['pull', 'litePull', 'query', 'ack'];
 
 export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
@@ -224,7 +224,7 @@ function absent() {
     EndTransactionThreadPoolQueueCapacity: '100000',
     dispatchMaxBuffer: '0',
     pageCacheLockTimeMills: '0',
-    // Without such a pool, RocketMQ reports that the pool never runs out.
+    // Gantry has no transient store pool. RocketMQ reports this value when that pool is off.
     remainTransientStoreBufferNumbs: '2147483647',
   };
 }
@@ -233,7 +233,7 @@ function sum(counts: Uint32Array): number {
   return counts.reduce((total, count) => total + count, 0);
 }
 
-/** The milliseconds in which this share of the messages was done; 0 if there are none. */
+/** The latency in milliseconds at the quantile `share`; 0 if there are no messages. */
 function percentile(counts: Uint32Array, share: number): number {
   const wanted = sum(counts) * share;
   let done = 0;

@@ -20,7 +20,7 @@ export interface StaticTopicParts extends Pick<TopicParts, 'config' | 'topics' |
   readonly store: LogStore;
 }
 
-/** mqadmin waits five seconds. */
+/** Shorter than mqadmin's timeout of five seconds. */
 const VISIBLE_MS = 3000;
 const POLL_MS = 2;
 
@@ -59,7 +59,7 @@ export function staticTopicHandlers(
   };
 }
 
-/** Checks that the mapping is one of this topic on this broker. */
+/** Throws unless the mapping is for this topic and this broker. */
 function requireOurs(
   { config: { brokerName } }: StaticTopicParts,
   name: string,
@@ -79,8 +79,9 @@ function requireOurs(
 }
 
 /**
- * Waits until all messages up to `end` of the log are in their queues. After this request mqadmin reads
- * where a queue that has left this broker ends, and consumers go on to the next broker there.
+ * Waits until all messages up to the log offset `end` are in their queues. After this request, mqadmin
+ * reads the final offset of each queue that has moved away. At that offset, consumers switch to the
+ * next broker.
  */
 async function untilVisible(
   { clock, store }: StaticTopicParts,

@@ -1,8 +1,8 @@
 /**
- * Recent rates: totals are sampled every ten seconds, and a rate is the difference between two
- * samples. No work is done per message.
+ * Recent rates: totals are sampled every ten seconds, and a rate is the difference between two samples.
+ * No work is done per message.
  *
- * Bound: about forty numbers for each total of a topic or a group, and only of existing ones.
+ * Bound: about forty numbers for each total. Only existing topics and groups have totals.
  */
 import { assert, type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 
@@ -13,9 +13,9 @@ const SAMPLE_MS = 10_000;
  */
 const TOTALS_A_TURN = 500;
 /**
- * For each time span, the number of samples to keep and the number of sampling rounds between them.
- * The spans are a minute, an hour and a day, as in RocketMQ. `tenMinutes` must be the last, because
- * most histories end before its ring.
+ * For each time span, the number of samples to keep and the number of sampling rounds between them. The
+ * spans are a minute, an hour and a day, as in RocketMQ. `tenMinutes` must be last, because most
+ * histories have no ring buffer for it.
  */
 const SPANS = { minute: [7, 1], hour: [7, 60], day: [25, 360], tenMinutes: [61, 1] } as const;
 
@@ -49,12 +49,12 @@ const slotCountOfTopics = rings.get('tenMinutes')?.start ?? slotCount;
 /** The samples of one number. No object is created for a sample, because there are millions. */
 class History {
   readonly #samples: number[];
-  /** The round before the history's first sample, when the number was zero, and that round's time. */
+  /** The number and time of the round before the first sample. The total was zero in that round. */
   readonly beginRound: number;
   readonly beginMs: number;
   /** Totals at the last midnight and at the one before. */
   readonly midnights: [number, number] = [0, 0];
-  /** The last sampling round with this total. */
+  /** The last round in which this total was sampled. */
   round = 0;
 
   constructor(beginRound: number, beginMs: number, isOfBroker: boolean) {
@@ -87,12 +87,11 @@ export interface Rate {
 export class Statistics {
   readonly #clock: Clock;
   readonly #readTotals: ReadTotals;
-  /** By topic or cluster, then by `idOf`, so that deleting a topic does not search all histories. */
+  /** Keyed by topic or cluster, then by `idOf`, so that deleting a topic needs no search. */
   readonly #histories = new Map<string, Map<string, History>>();
   /** When each round began. */
   readonly #times = new History(0, 0, true);
   #round = 0;
-  /** When the round before this one began. */
   #formerMs: number;
   #day: number | undefined;
   #timer: Timer | undefined;

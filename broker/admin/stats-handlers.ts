@@ -45,9 +45,9 @@ export interface StatsParts extends ProgressParts {
   readonly address: string;
 }
 
-/** Store time of a message that does not exist. */
+/** Reported as the store time if there is no such message. */
 const NO_TIME = -1;
-/** Each queue costs a read of the log, for the time of its last consumed message. */
+/** Small, because each queue needs a log read to get the time of its last consumed message. */
 const QUEUES_PER_STEP = 256;
 
 export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -116,10 +116,7 @@ function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<BodyP
   yield* consumeStatsList.encodeInParts(list, 'legacy');
 }
 
-/**
- * The progress of a group in each queue of the topics that it has offsets for and still subscribes
- * to.
- */
+/** The progress of a group in each queue, for topics in which it has offsets and a subscription. */
 function progressOf(
   parts: StatsParts,
   group: string,

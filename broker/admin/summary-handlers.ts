@@ -1,9 +1,9 @@
 /**
  * Serves the summary of all topics and groups, which dashboards ask for every few seconds. A page is
- * made in short slices with a timer between them, so that a send waits for one slice at most.
+ * built in short slices with a timer between them, so that a send waits for one slice at most.
  *
- * Bounds: `READINGS_MAX` pages are made at once, and further requests are refused. As many summaries
- * may wait for the request for their next page; beyond that, the oldest is dropped.
+ * Bounds: at most `READINGS_MAX` pages are built at once, and further requests are refused. At most
+ * `READINGS_MAX` unfinished summaries are kept between pages, and the oldest is dropped first.
  */
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
@@ -12,7 +12,7 @@ import { type SummaryParts, SummaryRows, type SummaryStep } from './summary-rows
 
 const READINGS_MAX = 8;
 const SLICE_MS = 0.2;
-/** Also ends a slice if the clock stands still during work, as in a simulation. */
+/** Limits a slice by steps as well as by time, because a simulated clock stands still during work. */
 const SLICE_STEPS = 512;
 const PAUSE_MS = 1;
 /** A page ends at this size or age, so that it is quick to parse and comes before any timeout. */
@@ -64,7 +64,7 @@ export function summaryHandlers(
 
 const CLOSED = 'Cannot finish the summary: the connection is closed';
 
-/** Keeps its rows as bytes outside the heap, so that a garbage collection need not move them. */
+/** One page. Its rows are bytes outside the heap, so the garbage collector need not move them. */
 class Page {
   readonly #clock: Clock;
   readonly #endMs: number;

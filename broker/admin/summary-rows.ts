@@ -1,10 +1,9 @@
 /**
- * The rows of a broker's summary: first all topics, then all groups. They are made while they are
- * read, in steps of a few microseconds, from the live tables. A step that needs the disk yields a
- * promise instead of waiting.
+ * The rows of a broker's summary: first all topics, then all groups. The rows are generated on demand
+ * from the live tables, in steps of a few microseconds. A step that needs the disk yields a promise.
  *
- * The age of a group's oldest message needs reads from the store. It is remembered until one of the
- * group's offsets moves, and a summary makes at most `READS_MAX` reads; further ages are unknown.
+ * Finding the age of a group's oldest message needs reads from the store. The result is cached until an
+ * offset of the group moves. A summary makes at most `READS_MAX` reads; further ages are unknown.
  */
 import type { GroupSummaryEntry, TopicSummaryEntry } from '../../protocol/bodies/mod.ts';
 import { groupsOfRetries, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
@@ -23,7 +22,7 @@ const READS_MAX = 20_000;
 /** A wait for the disk counts as this many reads. */
 const READS_A_WAIT = 10;
 const QUEUES_A_STEP = 32;
-/** A new member may begin at the end of a topic, and needs some time to commit its first offset. */
+/** Time for a new member to commit its first offset. It may begin at the end of the topic. */
 const STARTING_MS = 20_000;
 const HOUR_MS = 3_600_000;
 const UNKNOWN = [null, null] as const;
@@ -35,7 +34,7 @@ export interface SummaryParts extends ProgressParts {
   readonly consumers: Consumers;
   readonly delivered: DeliveryCounts;
   readonly statistics: Statistics;
-  /** Port to lite consumers: the lag of a group that has a parent topic. */
+  /** Computes the lag of a group that consumes lite topics. */
   readonly liteLag: (group: string) => Generator<undefined, LiteLag | undefined>;
   readonly store: QueueStore;
 }
@@ -46,7 +45,7 @@ interface LiteLag {
   readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
 }
 
-/** A step that has not finished a row. If it is a promise, the next step must wait for it. */
+/** The result of a step that has finished no row. The next step must await it if it is a promise. */
 type Pause = undefined | Promise<void>;
 export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | Pause;
 
@@ -59,7 +58,7 @@ export class SummaryRows {
   readonly #parts: SummaryParts;
   /** For each group with lag, the store time of its oldest message and a hash of its offsets. */
   readonly #oldest = new Map<string, { readonly hash: number; readonly storedMs: number }>();
-  /** Since when the members of a group subscribe to a topic with messages, and have no offset in it. */
+  /** Since when a group has had no offset in a subscribed topic that has messages. */
   readonly #unstartedMs = new WeakMap<ConsumerGroup, number>();
   /** The topics for which every queue with messages is open. */
   readonly #opened = new WeakSet<StoredTopic>();
@@ -105,7 +104,7 @@ export class SummaryRows {
     return groupsOfRetries(retries, this.#parts.offsets.readersOf(retries));
   }
 
-  /** The queues that were removed from the topic before all of its groups had consumed them. */
+  /** Counts the queues that were removed from the topic before all groups had consumed them. */
   #countCutOff({ name, queuesMax, stored }: Topic): number {
     const { offsets } = this.#parts;
     let count = 0;
@@ -118,7 +117,7 @@ export class SummaryRows {
     return count;
   }
 
-  /** An open queue costs memory, so queues that have never had a message stay closed. */
+  /** Does not open queues that never had a message, because an open queue costs memory. */
   *#countMessages(stored: StoredTopic): Generator<Pause, number> {
     const { store } = this.#parts;
     if (!this.#opened.has(stored)) {
@@ -174,14 +173,14 @@ export class SummaryRows {
     const lagMs = yield* this.#oldestAgeMs(group, waiting, budget);
     const config = groups.peek(group);
     if (config === undefined) return undefined;
-    // Members that consume in broadcast mode keep their offsets to themselves.
+    // Broadcast consumers store their offsets locally, so the broker does not know their lag.
     const isUnknown = connected?.messageModel === 'BROADCASTING' || unstartedLag === null;
     const lags = isUnknown ? UNKNOWN : ([lag + unstartedLag, lagMs] as const);
     const isEnabled = config.consumeEnable ? 1 : 0;
     return [group, names, countMembers(connected), isEnabled, ...lags, rounded(outPerSecond)];
   }
 
-  /** Like the progress of a single group, this leaves out topics that the members have dropped. */
+  /** The group's topics, without those that its members have unsubscribed from. */
   #topicsOf(group: string, connected: ConsumerGroup | undefined): Iterable<string> {
     const withOffsets = this.#parts.offsets.topicsOf(group);
     if (connected === undefined || connected.subscriptions.size === 0) return withOffsets;
@@ -194,7 +193,7 @@ export class SummaryRows {
     return new Set([...subscribed, ...kept]);
   }
 
-  /** The lag from the first message. Returns null while the members may still be starting. */
+  /** The lag in topics where the group has no offset; null while its members may still be starting. */
   #unstartedLag(group: ConsumerGroup, topics: readonly Topic[], waiting: Waiting[]): number | null {
     const lag = topics.reduce((sum, topic) => sum + this.#lagIn(topic, group.name, waiting), 0);
     if (lag === 0) {
@@ -207,13 +206,13 @@ export class SummaryRows {
     return nowMs - sinceMs < STARTING_MS ? null : lag;
   }
 
-  /** Also adds the queues that have lag to `waiting`. */
+  /** Returns the group's lag in the topic, and adds the queues that have lag to `waiting`. */
   #lagIn(topic: Topic, group: string, waiting: Waiting[]): number {
     if (!this.#parts.store.topicNames.has(topic.name)) return 0;
     let lag = 0;
     for (const progress of progressIn(this.#parts, topic, group, 'open')) {
       const { brokerOffset, consumerOffset, oldestOffset, queue } = progress;
-      // Expired messages do not wait any more.
+      // Expired messages do not count as lag.
       lag += Math.max(0, brokerOffset - Math.max(consumerOffset, queue.servedFrom));
       const offset = Math.max(oldestOffset, queue.servedFrom);
       if (offset < brokerOffset) waiting.push([queue, offset, topic.stored]);
@@ -298,7 +297,7 @@ function hashOf(waiting: readonly Waiting[]): number {
   return hash;
 }
 
-/** A client may have several connections. */
+/** Counts distinct client ids, because a client may have several connections. */
 function countMembers(group: ConsumerGroup | undefined): number {
   if (group === undefined || group.members.size <= 1) return group?.members.size ?? 0;
   return new Set(Array.from(group.members.values(), ({ clientId }) => clientId)).size;

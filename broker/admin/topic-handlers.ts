@@ -50,13 +50,13 @@ export interface TopicParts {
   readonly largeBodies: LargeBodies;
   readonly offsets: ConsumerOffsets;
   readonly consumers: Consumers;
-  /** Port to all parts (`composition/deletions.ts`): removes what they keep for the topic. */
+  /** Removes what all parts of the broker keep for the topic (`composition/deletions.ts`). */
   readonly forgetTopic: (topic: Topic) => void;
-  /** Port to the journal: removes the queues of a topic that has no settings. */
+  /** Removes the queues of a topic whose settings are already gone, through the journal. */
   readonly removeQueues: (name: string) => void;
 }
 
-/** A topic as an operator requests it. Its attributes are changes, with a sign before each name. */
+/** A topic as an administrator requests it. Each attribute name in `changes` starts with + or -. */
 export interface TopicRequest extends Omit<TopicConfig, 'attributes'> {
   readonly changes: Attributes;
 }

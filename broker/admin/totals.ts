@@ -16,7 +16,7 @@ export interface Counted {
   readonly timerCounts: TimerCounts;
 }
 
-/** With a `key`, yields only the totals of the broker and the totals with this key. */
+/** If `key` is given, yields only the totals of the broker and the totals with this key. */
 export function* totals(counted: Counted, key?: string): Generator<Total> {
   const { topics, delivered } = counted;
   yield* totalsOfBroker(counted);

@@ -1,16 +1,16 @@
 /**
- * Copies the store of a broker, which may be running, into a tar archive. A start on the copy is
- * like a start after a crash.
+ * Copies the store of a broker, which may be running, into a tar archive. A broker that starts on the
+ * copy recovers as after a crash.
  *
- * The copy has the log and what cannot be derived from it. Queues and index are rebuilt by the
- * start, and an empty table tells it to rebuild light queues. Order makes the copy consistent:
+ * The copy has the log and whatever cannot be derived from the log. Recovery rebuilds queues and index.
+ * An empty table makes it rebuild the light queues too. The order of copying keeps the copy consistent:
  *
  * - The log comes after the other files. So it has every message that they refer to.
- * - A compacted queue's records and state are copied from one moment. The start rebuilds the rest.
- * - The newest file of the log comes first, because retention removes the oldest ones meanwhile.
+ * - A compacted queue's records and state are copied from one moment. Recovery rebuilds the rest.
+ * - The newest file of the log comes first, because retention removes the oldest files meanwhile.
  * - Changes to the table of topics come before the table, because a newer table includes them.
  *
- * The log only grows, unless a replica cuts off what its new master does not have. The copy then
+ * The log only grows, unless a replica truncates it to match a new master. If that happens, the copy
  * fails, because its files may not match.
  */
 import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
@@ -19,7 +19,7 @@ import { KEY_ID, PASSWORD_PREFIX } from '../keys/key.ts';
 import { BLOCK_BYTES, paddingAfter, tarHeader } from './tar.ts';
 
 const CHUNK_BYTES = 256 * 1024;
-/** The checkpoint first: extents that are newer than their checkpoint are usual after a crash. */
+/** The checkpoint is copied before the extents. Recovery accepts extents that are newer than it. */
 const ROOT_FILES = ['gantry.json', 'checkpoint', 'gantry-extents', 'epochFileCheckpoint'];
 const ZEROS = Buffer.alloc(CHUNK_BYTES);
 const READS_MAX = 100;
@@ -35,7 +35,7 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
     const bytes = readUnchanged(disk, `${folder}/${name}`);
     if (bytes.length > 0) yield* small(name, bytes);
   }
-  // After the checkpoint, which moves only once light queues have their folder.
+  // Check this after copying the checkpoint: it advances only after the light queues' folder exists.
   if (disk.exists(`${folder}/gantry-light`)) yield* small('gantry-light/table', Buffer.alloc(0));
   for (const path of compactedQueuesIn(disk, folder)) yield* compacted(disk, folder, path);
   yield* log(disk, folder);
@@ -45,13 +45,13 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
       `Cannot copy ${folder}: its broker got another master meanwhile. Run the command again`,
     );
   }
-  // The next start must not take the copy for a store that was closed. It is the last file, so that
-  // people see whether an archive is complete.
+  // The file `abort` tells the broker that the store was not closed cleanly. It comes last, so that
+  // people can see whether an archive is complete.
   yield* small('abort', Buffer.from('0'));
   yield Buffer.alloc(2 * BLOCK_BYTES);
 }
 
-/** The keys of the store's passwords. Reads the fallback copy too, because a save renames the file. */
+/** Ids of the keys that encrypt the passwords. Also reads the fallback copy, as a save renames it. */
 export function keyIdsOfStore(disk: Disk, folder: string): string[] {
   requireStore(disk, folder);
   const path = `${folder}/config/gantry-users.json`;
@@ -88,7 +88,7 @@ function requireStore(disk: Disk, folder: string): void {
   }
 }
 
-/** Changes whenever the log is cut. */
+/** Returns a text that changes whenever the log is truncated. */
 function historyOf(disk: Disk, folder: string): string {
   const cut = disk.list(`${folder}/gantry-cut`).map(({ name }) => name);
   return [readIfThere(disk, `${folder}/epochFileCheckpoint`).toString('latin1'), ...cut].join('\n');
@@ -127,7 +127,7 @@ function readIfThere(disk: Disk, path: string): Buffer {
   }
 }
 
-/** The broker renames and removes files at any time. */
+/** Undefined if the file is missing. A running broker may rename or remove a file at any time. */
 function openIfThere(disk: Disk, path: string): OpenFile | undefined {
   try {
     return disk.open(path, 'existing');
@@ -171,7 +171,7 @@ function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer>
     }
     if (state.length > 0) yield* small(`${own}/state.json`, state);
     for (const [index, file] of (files as OpenFile[]).entries()) {
-      // A record may end with zeros.
+      // Copy 8 more bytes, because the last record may end with zeros.
       const bytes = Math.min(file.size(), endOfData(file) + 8);
       yield* large(`${records}/${names[index]?.name}`, file, bytes);
     }
@@ -180,7 +180,7 @@ function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer>
   }
 }
 
-/** From the newest file with messages to the oldest one. */
+/** Copies the log files, from the newest file that has messages to the oldest. */
 function* log(disk: Disk, folder: string): Generator<Buffer> {
   let isEnd = true;
   const names = disk.list(`${folder}/commitlog`).filter(({ kind }) => kind === 'file');
@@ -199,7 +199,7 @@ function* log(disk: Disk, folder: string): Generator<Buffer> {
   }
 }
 
-/** A log file has its full size from the beginning; what is not written yet reads as zeros. */
+/** Finds where the written data ends. A log file is preallocated, and its unused rest is zeros. */
 function endOfData(file: OpenFile): number {
   const chunk = Buffer.alloc(CHUNK_BYTES);
   for (let end = file.size(); end > 0; ) {

@@ -15,7 +15,7 @@ export class BackupKeys {
   readonly file: KeyFile;
   readonly #users: Users;
   readonly #store: AppendStore;
-  /** The log offset until which passwords had each key. */
+  /** For each key, the log offset up to which passwords were encrypted with it. */
   readonly #usedUntil = new Map<string, number>();
 
   constructor(users: Users, store: AppendStore) {
@@ -27,12 +27,12 @@ export class BackupKeys {
     };
   }
 
-  /** Keys that passwords used after `last`, but no longer use. A restore to that time needs them. */
+  /** Retired password keys that were in use after backup `last`. A restore to that time needs them. */
   usedSince(last: Backup | undefined): string[] {
     if (last === undefined) return [];
     const ids: string[] = [];
     for (const [id, offset] of this.#usedUntil) {
-      // The log may have been cut.
+      // The log may have been truncated.
       const end = Math.min(offset, this.#store.appendedEnd);
       this.#usedUntil.set(id, end);
       if (end >= last.end && !neededKeyIds(last).includes(id)) ids.push(id);
@@ -40,19 +40,19 @@ export class BackupKeys {
     return ids.filter((id) => !this.#users.keyIds.includes(id));
   }
 
-  /** Tells a new group without a key file whether its cluster encrypts, even without shared users. */
+  /** The cluster's last backup. It tells a new group without a key file if the cluster encrypts. */
   async findLastOfCluster(bucket: Bucket, { cluster, id }: Origin): Promise<Backup | undefined> {
     if (this.file.path !== '') return undefined;
     try {
       return (await listBackups(bucket, cluster)).findLast((one) => one.id === id);
     } catch (error) {
-      // A broker needs the right to list only its own folders.
+      // Not an error: the broker may have the right to list only its own folders.
       if (error instanceof BucketError) return undefined;
       throw error;
     }
   }
 
-  /** Whether a new backup would record a key that only this process knows of, or shed a dropped key. */
+  /** Whether a backup is needed to record a key from `usedSince`, or to stop needing a dropped key. */
   callsForBackup(last: Backup | undefined): boolean {
     if (last === undefined) return false;
     const avoidable = (last.otherKeyIds ?? []).filter((id) => !this.#users.keyIds.includes(id));
@@ -60,7 +60,9 @@ export class BackupKeys {
     return hasDropped || this.usedSince(last).length > 0;
   }
 
-  /** Without a file, encryption was turned off, and the keys are kept elsewhere. */
+  /**
+   * Whether the key was removed from the key file. False without a file: the keys are kept elsewhere.
+   */
   isDropped(id = NO_KEY): boolean {
     return id !== NO_KEY && this.file.path !== '' && !this.file.ids.includes(id);
   }

@@ -35,7 +35,7 @@ interface Sources {
 interface Group {
   readonly group: { readonly replication: Replication; readonly role: BrokerRole };
   readonly journal: MetadataJournal;
-  /** Port to the light queues: a restore needs it to learn of queues without messages in the log. */
+  /** `prepareReplica` records the light queues that have no message in the log, for a restore. */
   readonly light: { prepareReplica(): Promise<void> };
   readonly users: Users;
   readonly userSharing: {
@@ -47,9 +47,9 @@ interface Group {
 /** The snapshot with which a backup ends. */
 interface Mark {
   readonly log: MarkedLog;
-  /** The keys of the passwords at the time of the snapshot. */
+  /** Ids of the keys that encrypted the passwords at the time of the snapshot. */
   readonly keyIds: readonly string[];
-  /** The sum of the last backup at the time of the snapshot. */
+  /** The checksum of the backup that was the latest when the snapshot was written. */
   readonly lastSum: string | undefined;
 }
 
@@ -112,7 +112,7 @@ function keepRestored({ config, store }: Sources): void {
   });
 }
 
-/** Without elections, each broker that has the options takes backups. */
+/** Whether this broker takes the backup. In a group without elections, each configured broker does. */
 function isChosen({ replication }: Group['group']): Promise<boolean> {
   return Promise.resolve(replication.elections.isChosenForBackups());
 }
@@ -132,7 +132,7 @@ function takeFrom(
     const asked = role.isMaster ? journal.writeSnapshot() : replication.follower.askForSnapshot();
     return (await asked)?.snapshotEnd;
   };
-  // Failed attempts must not fill the log with snapshots, so the next attempt uses the same snapshot.
+  // The snapshot of a failed attempt. The next attempt reuses it, so snapshots do not fill the log.
   let unfinished: Mark | undefined;
   const mark = async (lastSum: string | undefined, signal: AbortSignal): Promise<Mark> => {
     const [former, { keyIds }] = [unfinished, users];
@@ -150,10 +150,10 @@ function takeFrom(
         [before?.keyId ?? NO_KEY, ...userSharing.keyIds],
         userSharing.groups.encrypting,
       );
-    // Attempts that are refused anyway must not fill the log with snapshots.
+    // Throws early if the backup would be refused, so that useless snapshots do not fill the log.
     chooseKey();
     const marked = await mark(last?.sum, signal);
-    // The master of a new group has waited for a replica, which is the better choice now.
+    // Ask again: the master of a new group has waited for a replica, which should take the backup.
     if (!(await isChosen(group))) return undefined;
     const key = chooseKey();
     const passwordKeyIds = [

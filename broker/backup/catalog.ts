@@ -30,13 +30,13 @@ export interface Origin {
 }
 
 export interface Part {
-  /** Log offsets. The last part of a file ends with the file, without the bytes after its mark. */
+  /** Log offsets. A file's last part ends at the file's end, but omits the unused bytes there. */
   readonly start: number;
   readonly end: number;
   /** The link of the previous part, or `NO_LINK`. */
   readonly previous: string;
   readonly sum: string;
-  /** Absent for plain text. */
+  /** The id of the encryption key; absent if the part is not encrypted. */
   readonly keyId?: string | undefined;
 }
 
@@ -47,8 +47,8 @@ export interface StoredPart extends Part {
 
 export interface Backup extends Origin {
   /**
-   * The store time of the backup's last record, which ends a snapshot of all metadata. But this time is
-   * always above the previous backup's, so it names and orders backups whatever the clocks have done.
+   * The store time of the backup's last record, which ends a metadata snapshot. It is raised if needed
+   * to be later than the previous backup, so it names and orders backups even if a clock was wrong.
    */
   readonly timeMs: number;
   /** The time of the backup whose log this backup continues; 0 if there is none. */
@@ -60,18 +60,18 @@ export interface Backup extends Origin {
   readonly head: string;
   /** The bytes that the backup added to the bucket. */
   readonly addedBytes: number;
-  /** By the clock of the bucket; absent until the bucket has listed the backup. */
+  /** When the backup was written, by the bucket's clock; absent until the bucket has listed it. */
   readonly writtenMs?: number;
   /** The encryption key of the backup's objects; absent for plain text. */
   readonly keyId?: string | undefined;
-  /** The keys that only the passwords in the backup need. */
+  /** Ids of other encryption keys, which only the passwords in the backup need. */
   readonly otherKeyIds?: readonly string[] | undefined;
   readonly sum: string;
 }
 
 /** The content of a manifest. */
 export interface Manifest {
-  /** A store of this log needs the same values. */
+  /** The restored store must use the same values for these two options. */
   readonly mappedFileSizeCommitLog: number;
   readonly timerPrecisionMs: number;
   readonly takenBy: string;
@@ -102,12 +102,12 @@ export function linkOf({ sum }: Part): string {
   return sum.slice(0, NO_LINK.length);
 }
 
-/** Add the bytes of the part to get its sum. */
+/** Starts the checksum of a part. The caller adds the part's bytes. */
 export function beginSum(previous: string): Hash {
   return createHash('sha256').update(previous);
 }
 
-/** As in the names of log files. */
+/** Formats an offset as in the names of log files. */
 export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');
 }
@@ -213,7 +213,7 @@ export async function requirePart(bucket: Bucket, origin: Origin, part: Part): P
   throw unusableObject(key, bytes);
 }
 
-/** Decryption has already checked an encrypted object against its name. */
+/** Checks the bytes against the checksum. For an encrypted object, decryption has already done so. */
 export function isIntact(
   { keyId, previous, sum }: Omit<Part, 'start' | 'end'>,
   bytes: Buffer,

@@ -10,7 +10,7 @@ export interface Wish {
   readonly id: string;
   readonly group: string;
   readonly until: string;
-  /** The groups of the same set that the caller knows of. */
+  /** The groups in this broker's set, as far as the caller knows them. */
   readonly setGroups: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export interface Chosen extends Span {
   readonly untilMs: number;
 }
 
-/** `all` are the backups of every cluster with the wished name. Throws a `StoreError`. */
+/** `all` are the backups of all clusters named `wish.cluster`. Throws a `StoreError`. */
 export function choose(all: readonly Backup[], wish: Wish): Chosen {
   const untilMs = parseTime(wish.until);
   if (wish.until !== '' && untilMs === undefined) {
@@ -67,7 +67,7 @@ export function findRestart(all: readonly Backup[], wish: Wish): Span | undefine
   return undefined;
 }
 
-/** After a lost disk, the last backup holds an empty group, which nobody wants by default. */
+/** Throws if the log was restarted, as after a lost disk. The last backup then holds an empty group. */
 function requireSameLog(backups: readonly Backup[], wish: Wish): void {
   const restart = findRestart(backups, wish)?.top;
   if (restart === undefined) return;
@@ -76,7 +76,7 @@ function requireSameLog(backups: readonly Backup[], wish: Wish): void {
   );
 }
 
-/** A cluster with fewer groups than the original would silently lack messages. */
+/** Throws if the new cluster has fewer groups than the original. It would silently lack messages. */
 function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: Chosen): void {
   if (wish.setGroups.length === 0) return;
   const setOf = (group: string): string => group.replace(/\d+$/, '');
@@ -84,7 +84,7 @@ function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: 
     ({ id, group }) =>
       id === base.id && setOf(group) === setOf(base.group) && !wish.setGroups.includes(group),
   );
-  // A group whose backups end earlier was removed before.
+  // Ignore a group whose backups end earlier: it had already been removed from the cluster.
   const forgotten = [...Map.groupBy(others, ({ group }) => group)]
     .filter(([, backups]) => wish.until === '' || (backups[0]?.timeMs ?? 0) <= untilMs)
     .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)

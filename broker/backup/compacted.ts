@@ -42,7 +42,7 @@ export interface CompactedParts {
   readonly onWritten: (bytes: number) => void;
 }
 
-/** For a backup of the log from `start` to `end`, which follows the backup `before`. */
+/** Uploads the compacted queues for a backup of the log from `start` to `end`, after backup `before`. */
 export async function uploadCompacted(
   parts: CompactedParts,
   { start, end }: Pick<Backup, 'start' | 'end'>,
@@ -57,13 +57,13 @@ export async function uploadCompacted(
     if (queue.copiedEnd < queue.logStart) throw notNow(queue.topic);
     queues.push({ ...queue, objects: await uploadQueue(parts, start, queue) });
   }
-  // A message that has replaced an older one must be in the backup.
+  // If compaction has removed a message, the newer message that replaced it must be in the backup.
   const early = requireOffered(parts, end).find(({ logStart, reliedEnd }) => reliedEnd > logStart);
   if (early !== undefined) throw notNow(early.topic);
   return queues;
 }
 
-/** What a store needs to take the compacted queues of a backup. */
+/** Describes the compacted queues of a backup in the form in which a store imports them. */
 export function offerOf(
   bucket: Bucket,
   backup: Backup,
@@ -87,7 +87,10 @@ export function offerOf(
   ];
 }
 
-/** Objects with a later start than all backups, or new ones with another key, may belong to one that is being taken. */
+/**
+ * Removes the objects that no backup needs. Keeps objects that may belong to a backup in progress:
+ * those with a later start than all backups, and new objects with another encryption key.
+ */
 export async function removeUnusedCompacted(
   bucket: Pick<Bucket, 'list' | 'remove'>,
   origin: Origin,

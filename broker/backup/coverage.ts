@@ -1,21 +1,24 @@
 /**
- * Which times the backups of a group can restore, and what retention may remove. Pure. Lists of
- * backups are sorted, the oldest first.
+ * Computes which times the backups of a group can restore, and what retention may remove. The functions
+ * are pure. Lists of backups are sorted, the oldest first.
  *
- * A time between two backups is covered if the later one continues the log of the earlier one. The
- * earlier one gives the start of the log and a snapshot of the metadata, the later one the rest.
+ * A time between two backups can be restored if the later backup continues the log of the earlier
+ * backup. The earlier backup gives the start of the log and a metadata snapshot. The later backup gives
+ * the rest.
  */
 import type { Backup, StoredPart } from './catalog.ts';
 
 const DAY_MS = 86_400_000;
 
-/** Both times are covered, and so is every time between them. */
+/** A range of times that can be restored, including both ends. */
 export interface Window {
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-/** `base` and `top` are the same backup if nothing is cut off. */
+/**
+ * The backups before (`base`) and after (`top`) a restore time. They are the same for an exact match.
+ */
 export interface Span {
   readonly base: Backup;
   readonly top: Backup;
@@ -39,7 +42,7 @@ export function windowsOf(backups: readonly Backup[]): Window[] {
   return windows;
 }
 
-/** Without `untilMs`, returns the last backup. Returns undefined if the time is not covered. */
+/** The backups needed to restore to `untilMs` (default: the last backup); undefined if none do. */
 export function findSpan(backups: readonly Backup[], untilMs?: number): Span | undefined {
   const wantedMs = untilMs ?? backups.at(-1)?.timeMs ?? 0;
   const byTime = new Map(backups.map((backup) => [backup.timeMs, backup]));
@@ -53,9 +56,9 @@ export function findSpan(backups: readonly Backup[], untilMs?: number): Span | u
 }
 
 /**
- * What is not needed to restore the `days` before the last backup. The days count from that backup and
- * not from the present, so nothing expires while backups fail. Nothing after `cutoffMs` expires,
- * because the last backup may have the time of a wrong clock.
+ * Finds the backups and parts that are not needed to restore the `days` before the last backup. The
+ * days count from that backup, not from the present, so nothing expires while backups fail. Nothing
+ * after `cutoffMs` expires, because a wrong clock may have dated the last backup.
  */
 export function findExpired(
   backups: readonly Backup[],
@@ -69,14 +72,14 @@ export function findExpired(
   const [limitMs, abandonedMs] = [timeBefore(days * DAY_MS), timeBefore(DAY_MS)];
   const recent = backups.filter(({ timeMs }) => timeMs > limitMs);
   const bases = new Set(recent.map(({ followsMs }) => followsMs));
-  // After a gap, no recent backup needs the last older backup, but it may be all that is left of a log.
+  // Always keep the newest backup before the limit. After a gap, it may be all that is left of a log.
   bases.add(backups.findLast(({ timeMs }) => timeMs <= limitMs)?.timeMs ?? 0);
   const isKept = ({ timeMs }: Backup): boolean => timeMs > limitMs || bases.has(timeMs);
   const byKey = Map.groupBy(backups.filter(isKept), ({ keyId }) => keyId);
   const needed = new Map(Array.from(byKey, ([keyId, kept]) => [keyId, joinRanges(kept)]));
   const isNeeded = (part: StoredPart): boolean =>
     (needed.get(part.keyId) ?? []).some(({ start, end }) => part.start < end && start < part.end);
-  // A new part after the end, or with another key, may belong to a backup that is being taken.
+  // A recent part may belong to a backup in progress if it is past the last backup or has another key.
   const isUnderWay = (part: StoredPart): boolean =>
     (part.end > last.end || part.keyId !== last.keyId) && part.writtenMs > abandonedMs;
   return {

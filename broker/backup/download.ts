@@ -10,7 +10,7 @@ import { beginSum, linkOf, listParts, offsetName, type Part, requirePart } from 
 import type { Chosen } from './choice.ts';
 import type { Span } from './coverage.ts';
 
-/** Each part takes several times its size in memory, until the garbage is collected. */
+/** Small, because each part takes several times its size in memory until garbage collection. */
 const PARTS_AT_ONCE = 2;
 
 export interface DownloadParts {
@@ -46,7 +46,7 @@ export async function download(parts: DownloadParts, chosen: Chosen): Promise<nu
   return end;
 }
 
-/** Whether `top` has the last part of `base`. Records have store times, so the logs are then equal. */
+/** Whether `top` contains the last part of `base`. If so, their logs are equal up to that part. */
 export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<boolean> {
   const stored = await listParts(bucket, top);
   const last = stored.find((part) => linkOf(part) === base.head);
@@ -67,7 +67,7 @@ const WHOLE = { recordBytes: 0, isCut: false };
 /** The parts from the start of `base` to the end of `top`. */
 function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
   if (base.keyId !== top.keyId) {
-    // The chain of a new key begins with a file of the log, and so at the end of a part.
+    // The chain for a new key starts at the start of a log file, where a part of the old chain ends.
     const older = top.start > base.start ? chainOf(stored, { base, top: base }) : [];
     return [...older.filter(({ end }) => end <= top.start), ...chainOf(stored, { base: top, top })];
   }
@@ -87,7 +87,7 @@ function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
   return chain.reverse();
 }
 
-/** Yields the parts in order. A failure counts only if its part is needed: it may be after the cut. */
+/** Yields the parts in order. A failed read throws only when the caller reaches its part. */
 async function* readAll(
   bucket: Bucket,
   origin: Chosen['top'],
@@ -103,7 +103,7 @@ async function* readAll(
   }
 }
 
-/** The bytes of the records that were stored until `untilMs`, and whether a later one follows. */
+/** The size of the records stored up to `untilMs`, and whether a later record follows. */
 function cutAt(bytes: Buffer, untilMs: number): typeof WHOLE {
   const [record, view] = [new ScannedRecord(), viewOf(bytes)];
   for (let recordBytes = 0; ; ) {

@@ -45,7 +45,7 @@ export function* encryptArchive(
   }
 }
 
-/** Passes a plain archive on, if `keys` allow that. Throws `StoreError`, also for a read past the end. */
+/** Passes an unencrypted archive through if `keys` allow it. Throws `StoreError`, also at the end. */
 export async function* decryptArchive(
   archive: AsyncIterable<Buffer>,
   keys: KeyFile,

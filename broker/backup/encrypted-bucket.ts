@@ -39,7 +39,8 @@ export function encryptedBucket(
       try {
         await bucket.write(name, steps ? await inTurns(clock, steps) : plain);
       } catch (error) {
-        // A bucket with locks refuses to replace what an interrupted backup has left.
+        // A bucket with object locks refuses to overwrite an interrupted backup's object. Accept equal
+        // bytes.
         const found = error instanceof BucketError && (await find(name).catch(() => undefined));
         if (!(found && found.equals(plain))) throw error;
       }

@@ -1,7 +1,7 @@
 /**
- * Reads parts of the log from its files while the broker serves. Reads happen off the broker's thread,
- * and checks and sums in slices of about a millisecond. It holds one buffer, as large as a part or as
- * the largest record.
+ * Reads parts of the log from its files while the broker serves requests. Files are read on another
+ * thread. Records are checked and hashed in slices of about a millisecond. The reader holds one buffer,
+ * as large as a part or as the largest record.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
@@ -25,9 +25,9 @@ export interface LogFilesParts {
   /** The file of the log that begins at this offset. */
   readonly pathOf: (start: number) => string;
   readonly fileBytes: number;
-  /** Port to the store, which may get the record from another broker. Returns false if it will not. */
+  /** Reports damage to the store. Returns false if the store will not repair it from another broker. */
   readonly onDamage: (offset: number, bytes?: number) => boolean;
-  /** The size at which a part ends, unless it has only one record. */
+  /** Maximum size of a part. A part with a single record may be larger. */
   readonly partBytes?: number;
   /** The encryption key that appears in the names of the parts. */
   readonly key?: Key | undefined;
@@ -42,8 +42,9 @@ export class LogFiles {
   }
 
   /**
-   * The next part of the log before `end`. `bytes` is valid until the next call. Rejects with a
-   * `DiskError`, or with a `StoreError` for a damaged record, at which a restore would end.
+   * Reads the next part of the log before `end`. `bytes` is valid until the next call. Rejects with a
+   * `DiskError`, or with a `StoreError` if a record is damaged, because a restore would stop at that
+   * record.
    */
   async readPart(
     { start, previous }: Pick<Part, 'start' | 'previous'>,
@@ -53,7 +54,7 @@ export class LogFiles {
     return { part: { start, ...found, previous, sum: await this.#sumOf(previous, bytes) }, bytes };
   }
 
-  /** Like `readPart`, without a sum. The next part begins at the returned `end`. */
+  /** Like `readPart`, without a checksum. The next part begins at the returned `end`. */
   async readRecords(start: number, end: number): Promise<{ bytes: Buffer; end: number }> {
     const { fileBytes, partBytes = PART_BYTES } = this.#parts;
     const fileEnd = start - (start % fileBytes) + fileBytes;
@@ -69,7 +70,7 @@ export class LogFiles {
     return { bytes: block.subarray(0, used), end: endsFile ? fileEnd : start + used };
   }
 
-  /** Whether the log has this part. Records have store times, so all earlier bytes are then equal too. */
+  /** Whether the log contains this part. If so, all earlier bytes match too, as records carry times. */
   async has({ start, end, bytes, previous, sum }: StoredPart): Promise<boolean> {
     if (bytes > end - start) return false;
     return (await this.#sumOf(previous, await this.#read(start, bytes))) === sum;

@@ -16,7 +16,7 @@ const POLL_MS = 20;
 export interface MarkParts {
   readonly clock: Clock;
   readonly store: QueueStore;
-  /** Port to the master: resolves with the end of a new snapshot, or undefined if it writes none. */
+  /** Asks the master to write a snapshot. Resolves with its end offset, or undefined if it does not. */
   readonly askForSnapshot: () => Promise<number | undefined>;
   readonly signal: AbortSignal;
 }
@@ -48,9 +48,10 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
     isUnchanged: () => findSnapshotTime(store, lastRecord, end) === timeMs,
     requireUnchanged: () => void requireTime(timeMs),
     hasEndOf(backup) {
-      // All snapshots end with the same record. The queue may have damage, and is slow to search.
+      // Every snapshot's last record has the same size. This avoids the queue, which is slow or
+      // damaged.
       const storeMs = findSnapshotTime(store, backup.end - (end - lastRecord), backup.end);
-      // After a wrong clock, a backup has a later time than its snapshot.
+      // If a clock was wrong, the backup's time can be later than the time of its snapshot.
       return backup.end <= end && storeMs !== undefined && storeMs <= backup.timeMs;
     },
   };
@@ -64,7 +65,7 @@ function lastJournalRecordBefore(store: QueueStore, end: number): number {
   return -1;
 }
 
-/** Undefined unless the record at `offset` ends a snapshot at `end`. */
+/** The store time of the record at `offset`, if that record ends a snapshot at `end`. */
 function findSnapshotTime(store: QueueStore, offset: number, end: number): number | undefined {
   const message = findMessage(store, offset);
   if (message === undefined || store.rawLog.recordEnd(offset) !== end) return undefined;

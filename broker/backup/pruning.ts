@@ -35,7 +35,7 @@ export async function removeExpired(
   return kept;
 }
 
-/** Removes all that needs this key, or all plain text for `none`. Resolves with the remaining backups. */
+/** Removes the objects that need this key (`none`: unencrypted ones). Resolves with the backups left. */
 export async function removeWithKey(
   bucket: Pick<Bucket, 'list' | 'remove'>,
   origin: Origin,

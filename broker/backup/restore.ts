@@ -1,6 +1,6 @@
 /**
- * Unpacks a backup into the folder of a store. The folder gets its name only when everything is
- * there and on disk, so a broker never starts on a part of a backup.
+ * Unpacks a backup into the folder of a store. The folder is renamed to its final name only when all
+ * files are on disk, so a broker never starts on an incomplete restore.
  */
 import { type Disk, makeDurableFolder, type OpenFile } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -87,7 +87,7 @@ async function unpackFile(disk: Disk, path: string, { input, bytes }: Content): 
   await input.take(paddingAfter(bytes));
 }
 
-/** The bytes of the archive, in the pieces that its reader needs. */
+/** Reads the archive in pieces of the size that the caller asks for. */
 export class Input {
   readonly #chunks: AsyncIterator<Buffer>;
   #left: Buffer = Buffer.alloc(0);
@@ -96,7 +96,6 @@ export class Input {
     this.#chunks = archive[Symbol.asyncIterator]();
   }
 
-  /** Exactly `bytes` bytes. */
   async take(bytes: number): Promise<Buffer> {
     const parts: Buffer[] = [];
     for (let missing = bytes; missing > 0; ) {

@@ -1,9 +1,10 @@
 /**
- * Makes a store from the backups in a bucket, as the options `restore…` say. It gets the log, and the
- * queues and index that follow from it. The first start reads all other metadata from the journal in
- * the log. The store has no owner and no epochs, so it can begin a group of any name and kind.
+ * Builds a store from the backups in a bucket, as the `restore…` options say. It downloads the log and
+ * builds the queues and the index. When the broker first starts, it reads all other metadata from the
+ * journal in the log. The store has no owner and no epochs, so a group of any name and kind can use it.
  *
- * The folder gets its name only when everything is on disk, so no broker starts on a part of it.
+ * The folder gets its final name only when all files are on disk, so no broker starts on half a
+ * restore.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
@@ -92,8 +93,9 @@ async function chooseIn(bucket: Bucket, keys: KeyFile, wish: Wish): Promise<Chos
 }
 
 /**
- * Whether the backup before a restart offers nothing that later backups lack. If two brokers took first
- * backups side by side, that looks like a lost disk. Only the bytes can tell, and they need their keys.
+ * Whether a restart of the backup chain loses nothing. If two brokers took their first backups at the
+ * same time, that looks like a restart after a lost disk. Only a comparison of the logs can tell the
+ * two cases apart, and it needs the encryption keys of both backups.
  */
 async function mayIgnore(bucket: Bucket, keys: KeyFile, restart: Span): Promise<boolean> {
   const [before, after] = [restart.base.keyId ?? NO_KEY, restart.top.keyId ?? NO_KEY];
@@ -106,7 +108,7 @@ async function requireFittingOptions(
   config: BrokerConfig,
   { base, top }: Chosen,
 ): Promise<void> {
-  // A missing key must be noticed before the long download.
+  // Read the manifests first, to notice a missing key before the long download.
   if (base.keyId !== top.keyId) await requireManifest(bucket, base);
   const manifest = await requireManifest(bucket, top);
   for (const name of ['mappedFileSizeCommitLog', 'timerPrecisionMs'] as const) {
@@ -130,7 +132,7 @@ function requireTierOptions(config: BrokerConfig, { tierFolder }: Manifest): voi
     const reason = `its older messages are in tiered storage, under ${tierFolder}. Set tierEndpoint and the options of that bucket, or tierRetentionHours=0 to do without them`;
     throw new StoreError('Backup', reason);
   }
-  // A standby shares the folder of its primary.
+  // A standby may use the same tier folder as its primary.
   if (config.startAsStandby || config.tierEndpoint === '') return;
   if (tierFolderOf(config) !== tierFolder) return;
   throw new StoreError(
@@ -164,7 +166,7 @@ async function makeStore(
   disk.syncFolder(store.slice(0, store.lastIndexOf('/')) || '/');
 }
 
-/** After a clean close the whole log counts as confirmed, also in a group with controllers. */
+/** Builds the queues and closes the store cleanly, so that the whole log counts as confirmed. */
 async function buildQueues(
   runtime: Runtime,
   config: BrokerConfig,
@@ -176,7 +178,7 @@ async function buildQueues(
   throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
 }
 
-/** Only a store with an empty log takes compacted queues, so their files are made in a separate store. */
+/** Builds the compacted queues in a separate store, because importing them needs an empty log. */
 async function restoreCompacted(
   runtime: Runtime,
   config: BrokerConfig,

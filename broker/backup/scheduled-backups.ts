@@ -18,7 +18,7 @@ import { removeExpired } from './pruning.ts';
 const TICK_MS = 1000;
 /** The pause between attempts doubles up to this limit, while they fail or a backup stays due. */
 const PAUSE_MS_MAX = 30_000;
-/** The time of a backup is not believed if it is more than this ahead of the clock. */
+/** A backup's time counts as wrong if it is more than this ahead of the clock. */
 const CLOCK_ERROR_MS_MAX = 5 * 60_000;
 const DAY_MS = 86_400_000;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -40,7 +40,7 @@ export interface ScheduleParts {
   /** Returns the time before which everything is older than `ageMs`. */
   readonly cutoffMs: (ageMs: number) => number;
   readonly open: (signal: AbortSignal) => Promise<Bucket>;
-  /** Port to the group: whether this broker is the one to take a backup now. */
+  /** Asks the broker group whether this broker should take the next backup. */
   readonly isChosen: () => Promise<boolean>;
   /** Resolves with undefined if the backup was left to another broker. */
   readonly take: (
@@ -50,7 +50,7 @@ export interface ScheduleParts {
   ) => Promise<Backup | undefined>;
 }
 
-/** What the bucket had at the last look. */
+/** What the bucket held when it was last listed. */
 export interface Known {
   readonly last: Backup | undefined;
   readonly all: readonly Backup[];
@@ -73,9 +73,9 @@ export class ScheduledBackups {
   /** Why the last attempt failed; undefined if it did not. */
   failure: string | undefined;
   failures = 0;
-  /** Says which key the backups need and the file lacks. */
+  /** A message about a key that the backups need, but that is missing from the key file. */
   missingKey: string | undefined;
-  /** Since when a change of keys requires a backup. */
+  /** The time since which a backup has been due because the keys have changed. */
   #dueForKeysMs = NEVER;
 
   constructor(parts: ScheduleParts) {
@@ -93,8 +93,8 @@ export class ScheduledBackups {
   }
 
   /**
-   * When the last backup was taken. After a clock was ahead, store times stay in the future until the
-   * present reaches them. That must not delay the schedule or the alert.
+   * When the last backup was taken. If a clock was once ahead, store times stay in the future for a
+   * while. This value is corrected for that, so that the next backup and the alert are not delayed.
    */
   get takenMs(): number | undefined {
     const { clock } = this.#parts;
@@ -103,7 +103,7 @@ export class ScheduledBackups {
     return Math.round(clock.wallMs() - (clock.monotonicMs() - this.#seenMs));
   }
 
-  /** When the next backup is due, or since when; infinite if none is planned. */
+  /** When the next backup is or was due; infinite if none is planned. */
   get dueMs(): number {
     const { backupRequestedAt, backupSuspended } = this.#parts.config;
     const lastMs = this.takenMs;
@@ -161,7 +161,7 @@ export class ScheduledBackups {
 
   async #tick(): Promise<void> {
     const { clock } = this.#parts;
-    // The clock may have been ahead at the start.
+    // The clock may have been ahead when the broker started.
     this.#startMs = Math.min(this.#startMs, clock.wallMs());
     this.#checkKeys();
     if (this.#isBusy || this.#isSettled() || clock.monotonicMs() < this.#nextTryMs) return;
@@ -211,7 +211,7 @@ export class ScheduledBackups {
   #note(backups: readonly Backup[]): void {
     const last = backups.at(-1);
     const { clock } = this.#parts;
-    // Only the bucket knows the age of a backup from before this process.
+    // For a backup taken before this process started, use the age that the bucket reports.
     const ageMs = this.known ? 0 : Math.max(0, clock.wallMs() - (last?.writtenMs ?? NEVER));
     if (last?.sum !== this.known?.last?.sum) this.#seenMs = clock.monotonicMs() - ageMs;
     const keyIds = [...new Set(backups.flatMap(neededKeyIds))];

@@ -12,7 +12,6 @@ export interface TarFile {
   readonly bytes: number;
 }
 
-/** The number of bytes after a file of this size, up to the next header. */
 export function paddingAfter(bytes: number): number {
   return (BLOCK_BYTES - (bytes % BLOCK_BYTES)) % BLOCK_BYTES;
 }
@@ -24,7 +23,7 @@ export function tarHeader({ name, bytes }: TarFile): Buffer {
   return block;
 }
 
-/** Undefined if the block is no header of a file. */
+/** Undefined if the block is not the header of a regular file. */
 export function readTarHeader(block: Buffer): TarFile | undefined {
   let header: Header;
   try {

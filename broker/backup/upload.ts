@@ -28,9 +28,9 @@ export interface MarkedLog {
   readonly end: number;
   /** Store time of the last record. */
   readonly timeMs: number;
-  /** False if the log has been cut before `end` since. */
+  /** False if the log was truncated below `end` after it was marked. */
   readonly isUnchanged: () => boolean;
-  /** Throws if the log has been cut before `end`. */
+  /** Throws if `isUnchanged` is false. */
   readonly requireUnchanged: () => void;
   /** Whether the log has the snapshot with which this backup ends. The check needs no key. */
   readonly hasEndOf: (backup: Backup) => boolean;
@@ -47,7 +47,7 @@ export interface UploadParts {
   readonly onWritten: (bytes: number) => void;
 }
 
-/** Where a backup begins, and the last part of it that the bucket has already. */
+/** Where a new backup begins, and its last part that is already in the bucket. */
 interface Beginning {
   readonly start: number;
   readonly followsMs: number;
@@ -56,7 +56,8 @@ interface Beginning {
 
 /**
  * `backups` are the group's backups from before `log` was marked. Resolves with undefined if another
- * broker has added a backup meanwhile: neither would continue the other, which would look like a gap.
+ * broker has added a backup meanwhile. Two backups that do not continue each other would look like a
+ * gap.
  */
 export async function upload(
   parts: UploadParts,
@@ -116,7 +117,7 @@ async function findBeginning(
   return { start: log.start, followsMs: 0, last: await findLastShared(files, whole) };
 }
 
-/** The parts for which `isFirst` holds, and all that follow from them. `parts` are sorted. */
+/** The parts that match `isFirst`, and all parts chained after them. `parts` must be sorted. */
 function chainsFrom(
   parts: readonly StoredPart[],
   isFirst: (part: StoredPart) => boolean,

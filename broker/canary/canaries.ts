@@ -1,8 +1,10 @@
 /**
- * The groups with a canary: which version a consumer has, and whose messages it gets now (ADR 71).
+ * Tracks the groups that have a canary: the version of each consumer, and which messages it gets (ADR
+ * 71).
  *
- * The rule is in the attributes of the group. Everything here is derived from the rule, from heartbeats
- * and from requests, and is kept only in memory. So a new master gives a canary its whole timeout again.
+ * The canary rule is in the attributes of the group. All state here is derived from the rule,
+ * heartbeats and requests, and is kept only in memory. So on a new master, the timeout of a canary
+ * starts again.
  */
 import {
   type CanaryRule,
@@ -24,9 +26,9 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumerGroup, Consumers, Member } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 
-/** A canary that has asked or was registered within this time counts as running. */
+/** A canary counts as running if it has made a request or was a member within this time. */
 const LOOK_MS = 1000;
-/** A request that waits for messages asks for its assignment this often. */
+/** A waiting request renews its `Assignment` at this interval. */
 export const ASSIGN_AGAIN_MS = LOOK_MS / 2;
 const EXPRESSIONS_MAX = 1000;
 
@@ -48,10 +50,10 @@ export interface Assignment {
   readonly own: ConsumerVersion;
 }
 
-/** One rule of one group. */
+/** The state of a group's current canary rule. */
 interface Canary {
   readonly rule: CanaryRule;
-  /** When a consumer of the canary was last seen, by topic. Initially the time of the first request. */
+  /** By topic: when a canary consumer was last seen. Initially the time of the first request. */
   readonly seenMs: Map<string, number>;
   /** When the members were last searched for a canary, by topic. */
   readonly lookedMs: Map<string, number>;
@@ -69,7 +71,7 @@ export class Canaries {
     this.#parts = parts;
   }
 
-  /** The same object as long as the rule is the same. */
+  /** Returns the same object for as long as the group's rule does not change. */
   findRule(group: string): CanaryRule | undefined {
     return this.#find(group)?.rule;
   }
@@ -98,8 +100,9 @@ export class Canaries {
   }
 
   /**
-   * For a request without a client id. With `vipChannelEnabled` a client asks on a second connection,
-   * which has no heartbeat; then the members on the same host decide, if they agree.
+   * The consumer's version, for a request without a client id. A client with `vipChannelEnabled` uses a
+   * second connection without heartbeats. It gets the version of the members on its host, if they all
+   * agree.
    */
   findVersionAt(group: string, connection: ServerConnection): ConsumerVersion | undefined {
     if (this.findRule(group) === undefined) return undefined;
@@ -113,7 +116,9 @@ export class Canaries {
     return versions.length === 1 ? versions[0] : undefined;
   }
 
-  /** For a request for messages. Undefined if the group has no canary. Throws for an unknown client. */
+  /**
+   * Decides which messages a consumer gets; undefined without a canary. Throws for an unknown client.
+   */
   assign(group: string, topic: string, clientId: string | undefined): Assignment | undefined {
     const canary = this.#find(group);
     if (canary === undefined) return undefined;
@@ -154,7 +159,7 @@ export class Canaries {
     return this.#find(group)?.delivered ?? { stable: 0, canary: 0 };
   }
 
-  /** `messages` was checked when it became an attribute. */
+  /** Parses `messages`, with a cache. The expression was validated when the attribute was set. */
   expressionOf(messages: string): Evaluate {
     if (this.#expressions.size >= EXPRESSIONS_MAX) this.#expressions.clear();
     const evaluate = this.#expressions.get(messages) ?? readExpression(messages);
@@ -162,12 +167,11 @@ export class Canaries {
     return evaluate;
   }
 
-  /** For a deleted group. */
   forget(group: string): void {
     this.#byGroup.delete(group);
   }
 
-  /** Called when this broker's role changes: silence during the former role proves nothing. */
+  /** Call it when this broker's role changes. Consumers may have used another broker until then. */
   restartTimeouts(): void {
     for (const { seenMs } of this.#byGroup.values()) seenMs.clear();
   }
@@ -186,7 +190,7 @@ export class Canaries {
     return this.#replace(group, known, canary);
   }
 
-  /** Each version divides the queues among its own members, so the members must rebalance. */
+  /** Replaces the canary. Members must rebalance, because each version divides the queues separately. */
   #replace(group: string, known: Canary | undefined, next: Canary | undefined): Canary | undefined {
     if (known === next) return next;
     if (next === undefined) this.#byGroup.delete(group);
@@ -206,7 +210,7 @@ export class Canaries {
   }
 }
 
-/** After the end of a canary, every consumer gets all that is left of both versions. */
+/** After a canary has ended, every consumer gets the unconsumed messages of both versions. */
 export function assignmentAfterEnd(messages: string): Assignment {
   return { messages, versions: CONSUMER_VERSIONS, own: 'stable' };
 }

@@ -1,12 +1,12 @@
 /**
- * Pulls and commits of groups that have a canary, or had one and have not caught up yet.
+ * Pulls and commits of groups that have a canary, or had a canary and have not caught up yet.
  *
- * The broker decides where a consumer reads. It sets back a consumer that would skip messages, and
- * moves forward a consumer that asks for consumed messages. This also replaces the checks of
- * `lost-offsets.ts`. The saved `VersionOffsets` of a topic tell the next master to do the same. So no
- * message is passed until they are safe, and only a master creates them. They are removed when the
- * group has consumed all that was stored at the end of the canary. All else is in memory, and its loss
- * only sets consumers back.
+ * The broker decides where a consumer reads. It moves a consumer back if it would skip messages, and
+ * forward if it asks for consumed messages. This replaces the checks of `lost-offsets.ts`. The saved
+ * `VersionOffsets` of a topic tell the next master to do the same. So only a master creates them, and
+ * no message is skipped until they would survive a failover. They are removed when the group has
+ * consumed all messages from before the canary's end. All other state is in memory; losing it only
+ * causes duplicates.
  */
 import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes, type WireFields } from '../../protocol/mod.ts';
@@ -26,7 +26,7 @@ import { VersionFilter } from './version-filter.ts';
 
 /** As in `reader-checks.ts`. */
 const STALE_COMMITS_MS = 30_000;
-/** Pulls carry commits, and learn of the death of a canary only when they are repeated. */
+/** Pulls wait only briefly, because each new pull brings a commit and notices a dead canary. */
 const WAIT_MS_MAX = 1000;
 const PAUSE_MS_MIN = 2;
 const PAUSE_MS_MAX = 250;
@@ -42,9 +42,9 @@ export interface CanaryPullsParts {
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: Pick<LostOffsets, 'findCommit'>;
   readonly canaries: Canaries;
-  /** Resolves when the changes of offsets so far would outlive this master. */
+  /** Resolves when all offset changes so far would survive a failover. */
   readonly whenSafe: () => Promise<void>;
-  /** Port to `pulling/`: checks the waiting pulls of the queue again. */
+  /** Makes `pulling/` check the waiting pulls of the queue again. */
   readonly wake: (queue: ConsumeQueue) => void;
 }
 
@@ -63,9 +63,9 @@ export interface AskedPull extends Sender {
 /** How one pull is served. */
 export interface CanaryPull {
   readonly filter?: VersionFilter;
-  /** The answer, if the pull must not read at its offset. */
+  /** Set if the pull must not read at its offset. The answer then gives the consumer another offset. */
   readonly move: Move | undefined;
-  /** The pull begins after this time. */
+  /** How long to wait before the pull is served. */
   readonly pauseMs: number;
   /** How long it may wait for messages. */
   readonly waitMsMax: number;
@@ -77,12 +77,12 @@ interface Move {
   readonly status: 'OFFSET_RESET' | 'NO_MATCHED_MESSAGE' | 'OFFSET_FOUND_NULL';
 }
 
-/** What is known of one group in one topic, as long as its `VersionOffsets` are the same object. */
+/** The state of one group in one topic. Valid while its `VersionOffsets` are the same object. */
 interface Reading {
   readonly queues: Map<number, PulledQueue>;
-  /** Set while the `VersionOffsets` or a first commit are not safe; a new object for each change. */
+  /** Set until the `VersionOffsets` and first commits are replicated. Each change sets a new object. */
   unsafe?: object | undefined;
-  /** After the end of the canary: the ends of the queues at that time. */
+  /** The end offset of each queue at the time when the canary ended. */
   ends?: readonly number[] | undefined;
 }
 
@@ -94,23 +94,25 @@ export class CanaryPulls {
     this.#parts = parts;
   }
 
-  /** Undefined if the group's pulls are ordinary. When the value changes, so does their treatment. */
+  /**
+   * A value that changes whenever the group's pulls need other handling; undefined for ordinary pulls.
+   */
   findMode(group: string, topic: string): object | 'ending' | undefined {
     const { canaries, offsets } = this.#parts;
     return canaries.findRule(group) ?? (offsets.findVersions(topic, group) && 'ending');
   }
 
-  /** For a group without a canary: whether its consumers may have passed messages that nobody has got. */
+  /** Whether the group's canary has ended, but messages that its consumers skipped may be unconsumed. */
   isEnding(group: string, topic: Topic): boolean {
     return this.#findVersions(group, topic, undefined) !== undefined;
   }
 
-  /** Called when this broker's role changes: the offsets that it gave out may now mean other messages. */
+  /** Call it when this broker's role changes. Offsets that it gave out may then mean other messages. */
   forgetReaders(): void {
     this.#readings = new WeakMap();
   }
 
-  /** The parts of a static topic's queue are on several brokers, so the stable version reads them all. */
+  /** Refuses a canary consumer of a static topic. Its queues span brokers, so only stable reads them. */
   requireStable(group: string, topic: string, { connection, fields }: Sender): void {
     const { canaries } = this.#parts;
     const clientId = canaries.findClientId(group, connection, fields);
@@ -145,14 +147,16 @@ export class CanaryPulls {
     return this.#plan(queue, reader, assigned ?? assignmentAfterEnd(versions.messages), pull);
   }
 
-  /** Returns false if the commit is an ordinary one. Throws a `Failure` if no consumer has sent it. */
+  /**
+   * Returns false if the caller must commit as usual. Throws a `Failure` if the sender is no consumer.
+   */
   commit(place: GroupQueue, offset: number, { connection, fields }: Sender): boolean {
     const { canaries, offsets } = this.#parts;
     const { group, queueId, topic } = place;
     if (this.findMode(group, topic) === undefined) return false;
     const clientId = canaries.findClientId(group, connection, fields);
     const versions = offsets.findVersions(topic, group);
-    // Nobody has passed a message yet. But a canary has only the offset that it once asked for.
+    // No message was skipped yet, so commit as usual. Ignore a canary: it has only its initial offset.
     if (versions === undefined) return canaries.versionOf(group, clientId) === 'canary';
     const queue = this.#readingOf(versions).queues.get(queueId);
     const name = clientId ?? findPuller(queue, connection);
@@ -166,7 +170,7 @@ export class CanaryPulls {
     return true;
   }
 
-  /** In an ordered group, the other version may wait for this commit. */
+  /** Commits, and wakes waiting pulls: in an ordered group, the other version may wait for this. */
   #commit(queue: PulledQueue, clientId: string, offset: number | undefined): void {
     const { clock, wake } = this.#parts;
     if (offset !== undefined && queue.commit(clientId, offset, clock.monotonicMs())) {
@@ -198,7 +202,7 @@ export class CanaryPulls {
       { length: config.readQueueNums },
       (_, id) => stored.queue(id).maxOffset,
     );
-    // Without a committed offset, nobody has pulled from the queue.
+    // A queue without a committed offset counts as caught up, because nobody has pulled from it.
     return reading.ends.every((end, queueId) => (committed.get(queueId) ?? end) >= end);
   }
 
@@ -215,8 +219,8 @@ export class CanaryPulls {
   }
 
   /**
-   * A new group begins where its first consumer does, and no group may be beyond the end of a queue.
-   * Returns true if it has set the committed offset.
+   * Commits the first consumer's offset for a new group, and lowers an offset that is past the end of
+   * the queue. Returns true if it has set the committed offset.
    */
   #commitFirst(place: GroupQueue, offset: number, end: number): boolean {
     const { lostOffsets, offsets } = this.#parts;
@@ -269,7 +273,7 @@ export class CanaryPulls {
     if (offset < to) return { to, status: 'NO_MATCHED_MESSAGE' };
     if (!versions.some((version) => queue.hasGap(reader, version, offset))) return undefined;
     Object.assign(reader.given, { stable: 0, canary: 0 });
-    // Only consumers whose pulls carry their commits are known to drop their messages.
+    // If pulls carry no commits, the consumer may keep its old messages and commit them later.
     const untilMs = this.#parts.clock.monotonicMs() + STALE_COMMITS_MS;
     reader.stale = commitOffset === undefined ? { from: offset, untilMs } : undefined;
     return { to, status: 'OFFSET_RESET' };
@@ -288,8 +292,8 @@ export class CanaryPulls {
 type LockOwners = Readonly<Record<ConsumerVersion, string | undefined>>;
 
 /**
- * Each version has its own lock on a queue. Messages change their version at the start and at the end
- * of a canary. The new consumer must then wait until the former consumer has finished what it holds.
+ * Whether the consumer must wait until another consumer has finished its messages. Queue locks do not
+ * ensure this: each version has its own lock, and messages change version when a canary starts or ends.
  */
 function mustWait(
   queue: PulledQueue,
@@ -307,13 +311,13 @@ function mustWait(
   );
 }
 
-/** A refusal would not work: a Java client asks the same slave until it gets a result. */
+/** An empty answer. A refusal would not work: a Java client asks the same slave until it succeeds. */
 function nothingAt(offset: number): CanaryPull {
   const move = { to: offset, status: 'OFFSET_FOUND_NULL' } as const;
   return { move, pauseMs: PAUSE_MS_MAX, waitMsMax: 0, noteAnswer: () => undefined };
 }
 
-/** With `vipChannelEnabled`, a client commits at a port without pulls. Its host then identifies it. */
+/** Finds the client by its host. With `vipChannelEnabled`, commits and pulls use different ports. */
 function findPuller(queue: PulledQueue | undefined, sender: ServerConnection): string | undefined {
   const isSecond = sender.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false;
   const [first, ...others] = [...(queue?.readers ?? [])].filter(({ connection }) =>
@@ -324,7 +328,7 @@ function findPuller(queue: PulledQueue | undefined, sender: ServerConnection): s
   return others.length === 0 ? first?.clientId : undefined;
 }
 
-/** For a consumer without a heartbeat, after the end of a canary. */
+/** A substitute client id for a consumer that has sent no heartbeat, used after a canary has ended. */
 function nameOf({ remote }: ServerConnection): string {
   return `${remote.host}:${remote.port}`;
 }

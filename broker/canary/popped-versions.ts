@@ -1,9 +1,9 @@
 /**
- * The two versions in one queue of a POP group with a canary, for one pop.
+ * Tracks the stable and the canary version in one queue of a POP group, during one pop.
  *
- * The group's position is that of the version that is behind, so every earlier message was popped. The
- * offset of the version that is ahead is only an extra note. If that note is lost, messages come twice,
- * but none is skipped. An ordered group needs no note, because neither version passes the other.
+ * The group's position is the offset of the slower version, so every earlier message was popped. The
+ * offset of the faster version is saved only as a hint. If the hint is lost, messages come twice, but
+ * none is skipped. An ordered group needs no hint, because neither version overtakes the other.
  */
 import {
   CONSUMER_VERSIONS,

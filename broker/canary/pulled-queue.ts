@@ -1,11 +1,12 @@
 /**
- * One queue of a pulling group with a canary: how far each version is, and what each consumer was given.
+ * One queue of a pulling group with a canary: each version's progress, and what each consumer was
+ * given.
  *
- * Invariant: every message before the committed offset of the group is consumed. So that offset is the
- * lower one of the two versions, and whatever loses the other numbers causes repeats, but no skips.
+ * Invariant: every message before the group's committed offset is consumed. So that offset is the lower
+ * of the two versions' offsets. Losing any other state causes duplicates, but skips no message.
  *
- * A consumer's own offset proves nothing, because it has passed the messages of the other version. Its
- * commit counts for a version only as far as this broker has given it that version without a gap.
+ * A consumer's own offset proves nothing, because the consumer skips the messages of the other version.
+ * Its commit advances a version only as far as this broker has given it all messages of that version.
  */
 import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -13,18 +14,20 @@ import type { ConsumeQueue } from '../../store/mod.ts';
 import type { ConsumerOffsets, VersionOffsets } from '../offsets/consumer-offsets.ts';
 import type { GroupQueue } from '../offsets/group-queue.ts';
 
-/** Two versions, each with a former and a new owner of the queue, and some that have ended. */
+/** Enough for a former and a new owner of the queue in both versions, plus some departed clients. */
 const READERS_MAX = 8;
 
 /** What one client was given. Each pull replaces it, so a late answer to an earlier pull is ignored. */
 export interface Reader {
   readonly clientId: string;
   readonly connection: ServerConnection;
-  /** The client has got all unconsumed messages of each version before this offset. */
+  /** For each version, the offset before which the client has received all unconsumed messages. */
   readonly given: Record<ConsumerVersion, number>;
   /** When the client last got messages. */
   givenMs: number;
-  /** The client was set back from this offset, but may still commit its old messages for a while. */
+  /**
+   * Set if the client was moved back from offset `from`. It may still send old commits until `untilMs`.
+   */
   stale: { readonly from: number; readonly untilMs: number } | undefined;
 }
 
@@ -77,7 +80,9 @@ export class PulledQueue {
     return reader;
   }
 
-  /** Whether a pull from `offset` would pass messages of the version that the reader has not got. */
+  /**
+   * Whether a pull from `offset` would skip messages of the version that the reader has not received.
+   */
   hasGap({ given }: Reader, version: ConsumerVersion, offset: number): boolean {
     return offset > Math.max(given[version], this.positionOf(version));
   }
@@ -97,8 +102,8 @@ export class PulledQueue {
   }
 
   /**
-   * Notes the answer to the reader's pull. An answer without messages needs no commit if the reader has
-   * committed all before.
+   * Records the answer to the reader's pull. If the answer is empty and the reader has committed all
+   * earlier messages, the versions advance without a commit.
    */
   give(reader: Reader, versions: readonly ConsumerVersion[], end: number, isEmpty: boolean): void {
     const { group, topic } = this.place;

@@ -18,7 +18,6 @@ interface StateParts {
   readonly canaryPulls: Pick<CanaryPulls, 'isEnding'>;
   readonly topics: Pick<Topics, 'find'>;
   readonly offsets: ConsumerOffsets;
-  /** Port to `pop/`. */
   readonly findPopped: (
     topic: string,
     group: string,

@@ -1,9 +1,9 @@
 /**
  * Selects from a queue the messages for one consumer of a group with a canary. Pulls and pops share it.
  *
- * A message is taken if the consumer gets its version, and that version has not consumed it yet. An
- * ordered read ends before the first message that another version has still to consume, so the two
- * versions take turns in the order of the queue.
+ * A message is selected if it belongs to a version that the consumer gets, and is not consumed yet. An
+ * ordered read ends before the first message that the other version must still consume. So the two
+ * versions alternate, in the order of the queue.
  */
 import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import type { Evaluate } from '../../protocol/mod.ts';
@@ -50,7 +50,7 @@ export class VersionFilter {
     return accepts;
   }
 
-  /** Ends the result of a read from `offset` where it must. */
+  /** Ends an ordered read before the first message that the other version must still consume. */
   limit(read: QueueRead, offset: number): void {
     const end = Math.max(offset, this.#end);
     this.#end = Number.POSITIVE_INFINITY;
@@ -62,7 +62,7 @@ export class VersionFilter {
   #accepts(logOffset: number, size: number, offset: number): boolean {
     const { isOrdered, positionOf, versions } = this.#choice;
     const version = this.#isForCanary(logOffset, size, offset) ? 'canary' : 'stable';
-    // A damaged record is found, and the queue repaired, when it is to be sent.
+    // Accept a damaged record. The code that sends it detects the damage and repairs the queue.
     if (this.#isDamaged) return true;
     if (offset < positionOf(version)) return false;
     if (versions.includes(version)) return true;

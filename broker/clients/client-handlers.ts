@@ -44,13 +44,11 @@ export interface ClientParts {
   readonly memory: MemberMemory;
   readonly locks: QueueLocks;
   readonly locksMax: number;
-  /** Port to `canary/`. */
   readonly canaries: {
     versionOf(group: string, clientId: string): ConsumerVersion;
     findVersionAt(group: string, connection: ServerConnection): ConsumerVersion | undefined;
     membersOf(group: string, version: ConsumerVersion | undefined): readonly Member[];
   };
-  /** Port to `limits/`. */
   readonly tenantLimits: {
     roomForLocks(group: string): number;
     noteMissingLocks(group: string): void;
@@ -67,7 +65,7 @@ type Names =
   | 'UNLOCK_BATCH_MQ';
 
 const SCAN_MS = 10_000;
-/** Few, because each member may have a connection that must be closed. */
+/** Small, because checking a member may involve closing its connection. */
 const MEMBERS_A_TURN = 200;
 /** System flag of topics created by clients in unit mode. */
 const UNIT_SUBSCRIPTION = 2;
@@ -90,7 +88,7 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
 
     GET_CONSUMER_LIST_BY_GROUP: ({ header: { consumerGroup }, connection }) => {
       const version = canaries.findVersionAt(consumerGroup, connection);
-      // After each change, all members ask at once.
+      // The list is cached, because all members ask for it at once after each change.
       const key = `${version} ${consumerGroup}`;
       return { body: lists.of(key, () => memberListOf(parts, consumerGroup, version)) };
     },
@@ -105,7 +103,8 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
 
     LOCK_BATCH_MQ: ({ body }) => {
       const { consumerGroup, clientId, mqSet } = lockRequest.decode(body);
-      // Real consumers join their group first. Half of the lock table is reserved for such consumers.
+      // Half of the lock table is reserved for groups with members. Real consumers join before they
+      // lock.
       const allowed = parts.locksMax / (consumers.find(consumerGroup) === undefined ? 2 : 1);
       const sizeMax = Math.min(
         allowed,
@@ -113,7 +112,7 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
       );
       const version = canaries.versionOf(consumerGroup, clientId);
       const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, { sizeMax, version });
-      // The client may have had the other version before.
+      // Release the client's locks of the other version, in case the client has changed its version.
       locks.unlock(consumerGroup, lockOKMQSet, clientId, [
         version === 'stable' ? 'canary' : 'stable',
       ]);
@@ -146,7 +145,7 @@ function heartbeat(
   for (const { groupName } of beat.producerDataSet) parts.producers.join(groupName, member);
   // Without a fingerprint the heartbeat must be complete, even if it claims to be brief.
   const how = { fingerprint, isBrief: beat.withoutSub && fingerprint !== 0 };
-  // Existing groups first, so that they keep the member if a new group is refused.
+  // Join existing groups first, so that the client is in them even if a new group is refused.
   const isNew = ({ groupName }: ConsumerData) => Number(parts.groups.peek(groupName) === undefined);
   const sorted = beat.consumerDataSet.toSorted((one, other) => isNew(one) - isNew(other));
   try {
@@ -217,8 +216,8 @@ function memberListOf(
   version: ConsumerVersion | undefined,
 ): Buffer {
   const members = canaries.membersOf(group, version);
-  // After a failover a client may know this broker by two addresses, with a connection to each.
-  // A rebalance uses this list: a client that is in it twice would consume only half of its queues.
+  // Removes duplicate ids. After a failover, a client may be connected by two addresses. A client that
+  // is listed twice would consume only half of its queues after a rebalance.
   const ids = new Set(members.map(({ clientId }) => clientId));
   if (ids.size > 0) return consumerIdList.encode({ consumerIdList: [...ids] });
   throw new Failure('InternalError', `no consumer for this group, ${group}`);

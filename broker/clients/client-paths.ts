@@ -2,12 +2,12 @@
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Member } from './consumers.ts';
 
-/** Slaves call the ordinary port. A PROXY header at the group port is from a load balancer. */
+/** Whether a slave relays the connection. At the group port, a PROXY header means a load balancer. */
 export function isRelayed(connection: ServerConnection, groupListenPort: number): boolean {
   return connection.isProxied && connection.local.port !== groupListenPort;
 }
 
-/** A client that has moved keeps its former connections for a while, and counts as direct. */
+/** Counts direct and relayed clients. A client with both kinds of connection counts as direct. */
 export function countPaths(members: Iterable<Member>, groupListenPort: number) {
   const [direct, relayed] = [new Set<string>(), new Set<string>()];
   for (const { clientId, connection } of members) {
@@ -18,7 +18,7 @@ export function countPaths(members: Iterable<Member>, groupListenPort: number) {
   return { direct: direct.size, relayed: relayed.size };
 }
 
-/** Returns `connection`, and the connections that its client was sent away from. */
+/** Returns `connection`, and the same client's earlier connections that got `GO_AWAY`. */
 export function connectionsOfClient(
   members: Iterable<Member> | undefined,
   connection: ServerConnection,

@@ -73,8 +73,8 @@ export class Consumers {
   readonly #left = new Map<string, ReadonlySet<string>>();
   readonly #onChanged: (group: ConsumerGroup) => void;
   /**
-   * Increases with every heartbeat and whenever a group loses its last member. If it has changed,
-   * read the data here again.
+   * Increases with every heartbeat and whenever a group loses its last member. A caller that caches
+   * data from this table must read the data again when this number changes.
    */
   changes = 0;
 
@@ -119,7 +119,7 @@ export class Consumers {
     return isNew || moved;
   }
 
-  /** Takes the subscriptions that the group lacks, or has in an older version. */
+  /** Adds the subscriptions that the group lacks, and replaces those that have an older version. */
   renew(group: string, subscriptions: readonly Subscription[]): void {
     const current = this.#groups.get(group)?.subscriptions;
     this.changes++;
@@ -129,7 +129,6 @@ export class Consumers {
     }
   }
 
-  /** Removes a client from a group. */
   leave(group: string, connection: ServerConnection): void {
     const found = this.#groups.get(group);
     if (found !== undefined) this.#drop(found, connection);
@@ -154,7 +153,6 @@ export class Consumers {
     return [...members].find((member) => member.clientId === clientId);
   }
 
-  /** Groups that currently subscribe to `topic`. */
   groupsOf(topic: string): string[] {
     return [...this.#groups.values()]
       .filter(({ subscriptions }) => subscriptions.has(topic))

@@ -4,10 +4,7 @@ import type { Address } from '../../runtime/mod.ts';
 import type { QueueRead } from '../../store/mod.ts';
 import type { MessageSpans } from '../tracing/message-spans.ts';
 
-/**
- * Maximum number of pairs, because topics and groups come from clients. Further pairs are counted
- * only in the broker's totals.
- */
+/** Maximum number of topic and group pairs. Further pairs count only in the broker's totals. */
 const PAIRS_MAX = 100_000;
 
 export interface Delivered {
@@ -29,7 +26,7 @@ export class DeliveryCounts {
   slowestMs = 0;
   readonly #pairs = new Map<string, Map<string, Delivered>>();
   #pairCount = 0;
-  /** Creates spans for the same deliveries. Undefined without tracing. */
+  /** Creates tracing spans for the deliveries; undefined if tracing is off. */
   readonly spans: MessageSpans | undefined;
 
   constructor(spans?: MessageSpans) {
@@ -54,7 +51,7 @@ export class DeliveryCounts {
     pair.bytes += bytes;
   }
 
-  /** Also gives spans to the messages of `read`. */
+  /** Like `pulled`, and also creates tracing spans for the messages. */
   pulledFromLog(topic: string, group: string, read: QueueRead, client: Address): void {
     this.pulled(topic, group, read);
     this.spans?.pulled(read, group, client);

@@ -1,8 +1,8 @@
 /**
- * What a request to create or change a group means. The request replaces the settings. But its
- * attributes are changes, as for a topic: attributes that the request does not name stay.
+ * Applies a request to create or change a group. The request replaces the group's settings. But it only
+ * changes the attributes that it names, as for a topic; the other attributes stay.
  *
- * Unlike in RocketMQ, a name without a sign sets the attribute. So a program can read a group's
+ * Unlike in RocketMQ, a name without + or - sets the attribute. So a program can read a group's
  * settings, change one, and send them all back.
  */
 import { GROUP_ATTRIBUTES, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
@@ -18,9 +18,9 @@ export function changeGroup(
   const before = current?.attributes ?? new Map<string, string>();
   const changes = [...request.attributes]
     .map(([name, value]) => [/^[+-]/.test(name) ? name : `+${name}`, value] as const)
-    // A store of another release may have attributes that the table does not know.
+    // Skip unchanged attributes: another release may have stored some that this release would refuse.
     .filter(([name, value]) => name.startsWith('-') || before.get(name.slice(1)) !== value)
-    // A removal wins over the value that was read.
+    // Apply removals last, so that they win over a value that the caller only sent back.
     .sort(([a], [b]) => Number(a.startsWith('-')) - Number(b.startsWith('-')));
   const changed = changeAttributes(
     before,

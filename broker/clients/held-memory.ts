@@ -1,21 +1,23 @@
 /**
- * The memory of waiting pulls and pops, which depends on their filters. The last quarter is reserved
- * for connections that use little. A request that gets no memory is answered at once.
+ * Limits the memory of waiting pulls and pops, which depends on their filters. The last quarter of the
+ * limit is a reserve for connections that use little. A request that gets no memory is answered at
+ * once.
  *
- * A tenant gets at most three quarters of the memory and of the places that all others leave free.
+ * A tenant gets at most three quarters of the memory and of the request slots that all others leave
+ * free.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 
 /** A parsed filter needs this many bytes for each character. */
 export const FILTER_BYTES_PER_CHARACTER = 8;
-/** A connection that has this much of the last quarter gets no more. */
+/** How much of the reserve one connection may use. */
 const OWN_BYTES = 1_048_576;
 
-/** A tenant may have this many times what is still free. */
+/** A tenant may use up to this many times the amount that is still free. */
 const TENANT_FACTOR = 3;
 
-/** What a tenant holds, or what a connection without a tenant holds of the last quarter. */
+/** What a tenant uses, or how much of the reserve a connection without a tenant uses. */
 export interface Share {
   bytes: number;
   count: number;
@@ -28,7 +30,7 @@ export class HeldMemory {
   /** The shared count for the first three quarters of the memory. */
   readonly #common: Share = { bytes: 0, count: 0 };
   #bytes = 0;
-  /** Port to `limits/`. */
+  /** Finds the tenant of a user, or of a topic or group. Set by `limits/`. */
   tenants: Record<'findOfUser' | 'findOwner', (name: string) => object | undefined> | undefined;
 
   constructor(bytesMax: number, noteRefusal: NoteRefusal) {

@@ -1,9 +1,9 @@
 /**
  * Long polling, for pulls, pops, notifications and pops of lite topics. A request that found nothing is
- * held until its owner releases it, its time is up, or its client leaves. The owner decides only what
- * wakes the request.
+ * held until the calling code releases it, it times out, or its client leaves. The calling code decides
+ * only which events wake the request.
  *
- * The number and the memory of held requests are bounded; a further request must be answered at once.
+ * The number and the memory of held requests are limited; a further request must be answered at once.
  * Requests with the same deadline share a timer.
  */
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -58,7 +58,6 @@ export class HeldRequests<T extends HeldRequest> {
     return this.#count;
   }
 
-  /** Returns a copy of the list. */
   all(): T[] {
     return [...this.#deadlines.values()].flatMap(({ requests }) => [...requests]);
   }
@@ -79,7 +78,7 @@ export class HeldRequests<T extends HeldRequest> {
     return true;
   }
 
-  /** Does not answer the request. Does nothing unless it is held. */
+  /** Stops holding the request, but does not answer it. Does nothing if the request is not held. */
   release(request: T): void {
     const { deadline, share } = request;
     if (deadline === undefined || share === undefined) return;
@@ -95,7 +94,7 @@ export class HeldRequests<T extends HeldRequest> {
     this.#onReleased(request);
   }
 
-  /** The connection has closed, or its client is sent to another connection. */
+  /** Answers the held requests of a connection that has closed or whose client must reconnect. */
   giveUpOn(connection: ClientConnection): void {
     this.#giveUp(this.#byConnection.get(connection) ?? []);
   }

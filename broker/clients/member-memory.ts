@@ -8,11 +8,11 @@ import { Shares } from '../../runtime/mod.ts';
 import type { ConsumerGroup, Consumers, Member } from './consumers.ts';
 import type { Producers } from './producers.ts';
 
-/** Estimates, without the texts. */
+/** Estimated sizes in memory, not counting strings. */
 const MEMBER_BYTES = 800;
 const SUBSCRIPTION_BYTES = 500;
 const TAG_BYTES = 64;
-/** The shortest text of a group in a heartbeat. */
+/** The fewest bytes that one group can take in a heartbeat. */
 const GROUP_TEXT_BYTES = 16;
 /** A decoded heartbeat needs this many times its size. */
 const DECODED_FACTOR = 8;
@@ -27,7 +27,7 @@ export interface MemberMemoryParts {
 export class MemberMemory {
   readonly #parts: MemberMemoryParts;
   readonly #shares: Shares<ServerConnection>;
-  /** The most that heartbeats may have added to a share since it was counted. */
+  /** For each connection, an upper bound on the bytes that heartbeats added since the last count. */
   readonly #uncounted = new WeakMap<ServerConnection, number>();
 
   constructor(parts: MemberMemoryParts) {
@@ -42,7 +42,7 @@ export class MemberMemory {
     throw this.#refusal(connection, `it has ${length} bytes, expected at most ${bytesMax}`);
   }
 
-  /** Call it after each heartbeat. Throws a `Failure` if this connection has to go. */
+  /** Call it after each heartbeat. Throws a `Failure` if this connection loses its registrations. */
   count({ clientId, connection }: Member, heartbeat: Buffer): void {
     const { consumers, producers } = this.#parts;
     // Counting visits all groups of the connection, so many small heartbeats share one count.

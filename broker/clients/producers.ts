@@ -5,10 +5,10 @@ import type { ServerConnection } from '../../remoting/mod.ts';
 import { connectionsOfClient } from './client-paths.ts';
 import type { Member } from './consumers.ts';
 
-/** Bounds the topics of transactions that are kept for clients that have left. */
+/** Limits on the transaction topics that are remembered for disconnected clients. */
 const LEFT_MAX = { clients: 2000, topics: 64, idLength: 255 };
 
-/** Port to the users. */
+/** Records which user owns a transaction, and decides who may get its checks and replies. */
 export interface OwnersPort {
   mark(half: PropertyList, userName: string): void;
   mayGetCheck(userName: string, half: PropertyLookup): boolean;
@@ -72,7 +72,7 @@ export class Producers {
     this.#releaseIds(connection);
   }
 
-  /** The client leaves the group, also with the connections that it was sent away from. */
+  /** Removes the client from the group, including its earlier connections that got `GO_AWAY`. */
   unregister(group: string, connection: ServerConnection, clientId: string): void {
     const own = this.find(group)?.filter(
       (one) => this.#userOf(one.connection) === connection.userName,
@@ -98,7 +98,9 @@ export class Producers {
     return members && [...members.values()];
   }
 
-  /** Any user can join any group, so only the owner of a transaction is asked about it. */
+  /**
+   * The producers that may be asked about a transaction: only its owner's, as anyone can join a group.
+   */
   findDeciders(group: string, half: PropertyLookup): readonly Member[] {
     return (this.find(group) ?? []).filter(({ connection }) =>
       this.owners.mayGetCheck(this.#userOf(connection), half),
@@ -110,7 +112,7 @@ export class Producers {
     return this.#groups.get(group)?.get(connection);
   }
 
-  /** Where a reply of the user `sender` goes. */
+  /** The connection to which a reply from the user `sender` is delivered. */
   findClient(clientId: string, sender: string): ServerConnection | undefined {
     const holders = new Map(
       [...(this.#clients.get(clientId) ?? [])].filter(([, one]) => !one.closed),
@@ -136,7 +138,7 @@ export class Producers {
     const topics = former ? this.#transactionTopics.get(former) : this.#leftTopics.get(key);
     this.#leftTopics.delete(key);
     for (const topic of topics ?? []) this.noteTransaction(connection, topic);
-    // A client that was not verified owns nothing.
+    // A verified user takes the client id away from an unverified client.
     holders.delete('');
     this.#clients.set(clientId, holders.set(userName, connection));
     this.#ids.set(connection, (this.#ids.get(connection) ?? new Set<string>()).add(clientId));

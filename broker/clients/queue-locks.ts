@@ -21,7 +21,7 @@ const LOCKS_A_TURN = 2000;
 
 interface LockOptions {
   readonly sizeMax: number;
-  /** The version of the lock's owner. */
+  /** Whether the lock's owner is a stable or a canary consumer. */
   readonly version: ConsumerVersion;
 }
 
@@ -30,7 +30,7 @@ const ORDINARY: LockOptions = { sizeMax: Number.POSITIVE_INFINITY, version: 'sta
 interface Lock {
   owner: string;
   renewedMs: number;
-  /** The number of the grant; 0 if this broker has not made it. */
+  /** The sequence number of the grant; 0 if another broker granted the lock. */
   grant: number;
 }
 
@@ -44,7 +44,7 @@ export class QueueLocks {
   #lastGrantHeld = 0;
   isUnsaved = false;
   readonly changes = new Changes();
-  /** Port to `limits/`. */
+  /** Tells `limits/` that the number of a group's locks has changed. */
   onResize: (group: string, change: number) => void = () => undefined;
 
   constructor(clock: Clock) {
@@ -60,7 +60,7 @@ export class QueueLocks {
     return this.#lastGrantHeld <= this.#safeGrants;
   }
 
-  /** The replicas know all owners. */
+  /** Call it when the replicas know the owners of all locks. */
   noteAllSafe(): void {
     this.#safeGrants = this.#grants;
   }
@@ -92,7 +92,8 @@ export class QueueLocks {
       this.#lastGrantHeld = Math.max(this.#lastGrantHeld, grant);
       if (isFree) {
         this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
-        // After a long pause of this broker, another master may have given an expired lock away.
+        // Replicate the owner again: during a long pause, another master may have granted the expired
+        // lock.
         this.#changed(group, key, true);
       } else lock.renewedMs = now;
       held.set(key, queue);
@@ -132,12 +133,12 @@ export class QueueLocks {
     return locks !== undefined && [...locks.values()].some((lock) => !isExpired(lock, now));
   }
 
-  /** This broker is a replica: its locks last until its master removes them. */
+  /** Stops locks from expiring. A replica keeps a lock until its master removes it. */
   pause(): void {
     this.#isPaused = true;
   }
 
-  /** Any lock may have been renewed a moment ago. */
+  /** Lets locks expire again. Treats all as just renewed, because renewals are not replicated. */
   resume(): void {
     this.#isPaused = false;
     const now = this.#clock.monotonicMs();
@@ -191,7 +192,7 @@ export class QueueLocks {
         }
         if (++visited % LOCKS_A_TURN === 0) await endOfTurn(this.#clock);
       }
-      // During a pause the group may have got a new table.
+      // Look the table up again, because it may have been replaced during a pause.
       if (this.#groups.get(group)?.size === 0) this.#groups.delete(group);
     }
   }
@@ -213,7 +214,7 @@ function isExpired(lock: Lock, now: number): boolean {
   return now - lock.renewedMs > LOCK_LIFE_MS;
 }
 
-/** The names in a request for locks may contain any character. */
+/** Uses JSON, because the names in a lock request may contain any separator character. */
 function fullKeyOf(group: string, key: string): string {
   return JSON.stringify([group, key]);
 }

@@ -33,7 +33,7 @@ export class SubscriptionGroups {
   /** Whether there are changes that `subscriptionGroup.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<SubscriptionGroupConfig>;
-  /** Ports to `limits/`. The first two functions throw a `Failure`. */
+  /** Hooks that `limits/` sets. The first two throw a `Failure` if a tenant's limit is exceeded. */
   requireOfTenants: (wanted: readonly WantedGroup[]) => void = () => undefined;
   requireForbiddable: (group: string, topic: string) => void = () => undefined;
   onChange: (group: string) => void = () => undefined;
@@ -75,7 +75,7 @@ export class SubscriptionGroups {
     return created;
   }
 
-  /** Throws a `Failure` if an administrator may not create the wanted groups that are new. */
+  /** Throws a `Failure` if creating the new groups among `wanted` would exceed a limit. */
   requireRoom(wanted: readonly WantedGroup[]): void {
     this.requireOfTenants(wanted);
     const fresh = wanted
@@ -138,12 +138,11 @@ export class SubscriptionGroups {
   /** On a slave that polls: takes over the version of the master's table. */
   adoptVersion(version: DataVersion): void {
     if (isSameVersion(version, this.#version)) return;
-    // Pulls check their group again when the version is a new object.
+    // Copy the version: a new object makes pulls check their group again.
     this.#version = { ...version };
     this.isUnsaved = true;
   }
 
-  /** Loads the content of `subscriptionGroup.json`. */
   load({ dataVersion, forbiddenTable, subscriptionGroupTable }: SubscriptionGroupTable): void {
     this.#version = dataVersion;
     for (const [groupName, config] of subscriptionGroupTable) {
@@ -170,7 +169,6 @@ export class SubscriptionGroups {
   }
 }
 
-/** A group with default settings. */
 function newGroup(groupName: string): SubscriptionGroupConfig {
   return { ...subscriptionGroupConfig.fallback(), groupName };
 }

@@ -1,6 +1,6 @@
 /**
- * Asks a consumer what its missing heartbeat would have said. Otherwise its pulls would be refused
- * until the next heartbeat, for up to 30 seconds. A Java client leaves out the heartbeat
+ * Asks a consumer for its subscriptions if its heartbeat is missing. Otherwise its pulls would be
+ * refused until the next heartbeat, for up to 30 seconds. A Java client leaves out the heartbeat
  *
  * - on a new connection, if it knows the broker by a name;
  * - after a rebalance, which gives its subscriptions a new version, if another heartbeat is on its way.
@@ -48,7 +48,9 @@ export class SubscriptionRefresh {
     this.#parts = parts;
   }
 
-  /** Asks if the connection is no member: its pull may have used another member's subscription. */
+  /**
+   * Asks only if the connection is not a member. Its pull may have used another member's subscription.
+   */
   askIfStranger(reading: Reading, connection: ServerConnection): void {
     const members = this.#parts.consumers.find(reading.group)?.members;
     if (members?.has(connection) === false) void this.ask(reading, connection);
@@ -58,7 +60,7 @@ export class SubscriptionRefresh {
     return this.#parts.consumers.find(group)?.fingerprints.has(connection) === true;
   }
 
-  /** Resolves with whether the broker has learnt something in time. */
+  /** Resolves with true if the consumer's answer came in time and added a subscription. */
   ask({ group, topic }: Reading, connection: ServerConnection): Promise<boolean> {
     const { clock, groups } = this.#parts;
     if (groups.peek(group) === undefined) return Promise.resolve(false);
@@ -87,7 +89,8 @@ export class SubscriptionRefresh {
       if (answer.code !== responseCodes.SUCCESS || connection.closed) return false;
       return this.#take(answer, group, topics, connection);
     } catch (error) {
-      // `refusalFor` contains a bug. The next heartbeat brings the same data as the lost answer.
+      // `refusalFor` reports an internal error without a crash. The next heartbeat brings the same
+      // data.
       if (!(error instanceof NetworkError)) {
         connection.refusalFor('the answer of a consumer', error);
       }

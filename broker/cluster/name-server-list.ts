@@ -23,12 +23,12 @@ export class NameServerList {
     this.#config = config;
   }
 
-  /** Empty while a first search has not succeeded. */
+  /** Empty until the first lookup has succeeded. */
   get addresses(): readonly Address[] {
     return this.#findSource() === undefined ? this.#config.namesrvAddr : this.#found;
   }
 
-  /** Like `addresses`, but searches if no address is known yet. */
+  /** Like `addresses`, but does a lookup if no address is known yet. */
   async find(): Promise<readonly Address[]> {
     return this.addresses.length > 0 ? this.addresses : ((await this.#findSource()?.find()) ?? []);
   }

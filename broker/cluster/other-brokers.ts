@@ -54,7 +54,7 @@ export class OtherBrokers {
     }
   }
 
-  /** The broker that takes messages for a logical queue, by its newest mapping. */
+  /** The broker that takes sends for a logical queue, according to the newest mapping. */
   async findLeader(topic: string, queueId: number): Promise<string> {
     const leader = await this.#firstIn(topic, ({ topicQueueMappingByBroker = new Map() }) => {
       const claims = [...topicQueueMappingByBroker.values()];
@@ -108,7 +108,7 @@ export class OtherBrokers {
     return address;
   }
 
-  /** The result of `find` for the route from the first name server that has one. */
+  /** Applies `find` to each name server's route of the topic, and returns the first result. */
   #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
     const { client } = this;
     const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;

@@ -17,7 +17,7 @@ export function preferElections(log: Log, config: BrokerConfig): void {
   if (!config.enableSlaveActingMaster || !hasElections(config)) return;
   const reason = 'enableSlaveActingMaster has no effect: the group elects a new master';
   log.warn('Setting does not hold as written', { reason });
-  // Not a copy: the caller must see later changes of live options.
+  // Changes the object in place, because a copy would miss later changes of live options.
   Object.assign(config, { enableSlaveActingMaster: false });
 }
 

@@ -60,9 +60,9 @@ export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
 
 export interface PartsOptions extends CorePorts {
   readonly registry: MetricsRegistry;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
-  /** Absent for parts that take no backups. */
+  /** If absent, the broker takes no backups. */
   readonly openBucket?: OpenBucket;
   readonly openTierThreads?: OpenTierThreads | undefined;
   readonly version?: string | undefined;
@@ -72,7 +72,7 @@ export interface PartsOptions extends CorePorts {
 export async function openParts(runtime: Runtime, config: BrokerConfig, options: PartsOptions) {
   const { clock, disk } = runtime;
   const { registry, schedule } = options;
-  // With elections, a broker confirms nothing new before it has a role.
+  // In a group with elections, a broker confirms no new messages until it has a role.
   const confirmBy = hasElections(config) ? () => 0 : undefined;
   const store = await MessageStore.open(
     runtime,
@@ -448,7 +448,7 @@ function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling
     offsets,
     lostOffsets,
     canaries,
-    // Consumers must go on while the disk is full.
+    // Other failures are not fatal here, because consumers must go on while the disk is full.
     whenSafe: () =>
       journal.isOn && group.role.isMaster
         ? journal.safe()
@@ -459,7 +459,7 @@ function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling
   return pulls;
 }
 
-/** The other tables add themselves, because they have answers to hold back. */
+/** Keeps the log that these tables still need. Tables that delay answers register themselves. */
 function keepLogFor(store: MessageStore, { group, logTables }: Core, delivery: Delivery): void {
   logTables.add('delayed messages', delivery.delayService);
   if (delivery.timers !== undefined) logTables.add('timed messages', delivery.timers);

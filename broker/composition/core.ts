@@ -43,11 +43,11 @@ import { openTables } from './tables.ts';
 
 export interface CorePorts {
   readonly membershipPorts: MembershipPorts;
-  /** Port to all parts (`deletions.ts`): the master has deleted the topic. */
+  /** Tells all parts that the master has deleted the topic (`deletions.ts`). */
   readonly dropTopic: (name: string) => void;
 }
 
-/** What exists before the first part. */
+/** The objects that exist before any part of the broker is created. */
 export interface Base {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
@@ -70,7 +70,7 @@ export interface Storing {
   readonly shares: FairShares;
 }
 
-/** What the parts that serve requests are built on. */
+/** The shared parts that the request handlers depend on. */
 export interface Core {
   readonly tables: Tables;
   readonly group: ReplicaGroup;
@@ -165,14 +165,14 @@ function createLostOffsets(
   });
 }
 
-/** With configured roles, only the name servers know the brokers that have copies of the log. */
+/** Lets the store repair its log from other brokers. With fixed roles, the name servers list them. */
 function repairFromOthers(
   { config, store }: Base,
   others: OtherBrokers,
   { replication, role, site }: Core['group'],
 ): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
-  // A master without a journal has never had a slave that could come back with a copy.
+  // If a master has no journal, it never had a slave, so no other copy of the log exists.
   const findRegistered = async () =>
     (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
     (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
@@ -219,7 +219,7 @@ function createStoring(
   const takeSafeEnd = (): number => replication.takeSafeEnd();
   const sendPath = new SendPath({ store, intake, takeSafeEnd, schedule });
   sendPath.on('afterWrite', () => metadata.settle());
-  // Replicas work while the answers are sent, so that their reports are there for the next turn.
+  // Send to the replicas first, so that they work while we answer, and report by the next turn.
   sendPath.on('afterRelease', () => {
     if (intake.waiting > 0) replication.replicas.send();
   });
@@ -239,7 +239,7 @@ export function sourceOf(config: BrokerConfig): Source {
   return { role: 'broker', cluster: config.brokerClusterName, instance };
 }
 
-/** The limit is one lock for this much memory. A lock needs far less. */
+/** One queue lock is allowed per this many bytes of memory. A lock needs far less. */
 const MEMORY_PER_LOCK = 2048;
 
 function createClients(
@@ -256,7 +256,7 @@ function createClients(
   role.onChange(() => {
     canaries.restartTimeouts();
     if (!role.isMaster || config.groupListenPort === 0) return;
-    // Pulls may wait at a silent former master. A rebalance makes clients call it and then disconnect.
+    // Trigger a rebalance. It makes clients notice that the former master is gone and drop their pulls.
     for (const group of consumers.all()) rebalances.changed(group);
   });
   const producers = new Producers(new Owners(config, users));

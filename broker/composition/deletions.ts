@@ -16,7 +16,8 @@ export function forgetTopic(parts: BrokerParts, topic: Topic): void {
     forgetInTables(parts, topic);
     parts.light.forgetTopic(name);
     parts.journal.removeQueues(name);
-    // If POP's journal misses this, the next load sees that the topic is gone.
+    // Not awaited: if POP's journal misses this change, POP sees on its next load that the topic is
+    // gone.
     void parts.delivery.pop.restart((queue) => queue.topic === name);
     for (const group of readers) removePopRetries(parts, group, name);
   });
@@ -75,7 +76,7 @@ export async function forgetGroup(
   );
 }
 
-/** A group counts for its tenant while its retry topic exists. Only a person deletes its dead letters. */
+/** Removes the retry topic, which would count against the tenant's group limit. Dead letters stay. */
 function removeRetriesOfTenant(parts: BrokerParts, group: string): void {
   const { accounts, offsets, topics } = parts.tables;
   const retries = accounts.findOwner(group) && topics.find(retryTopic(group));
@@ -94,7 +95,7 @@ function removePopRetries(parts: BrokerParts, group: string, topic: string): voi
     const isShared =
       offsets.hasOthers(name, group) ||
       (name === ambiguous && groups.peek(`${group}_${topic}`) !== undefined);
-    // Without its owner, the topic would be open to the pulling group of that name.
+    // If its only owner is gone, a pulling group with the matching name could read the topic.
     const wouldLeak = parts.config.authorizationEnabled && retryOwners.isOnlyOwner(name, group);
     if (retries === undefined || (isShared && !wouldLeak)) continue;
     topics.remove(name);

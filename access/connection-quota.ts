@@ -106,7 +106,6 @@ class Connections {
     return true;
   }
 
-  /** The connections of `name` that were open a moment ago. */
   of(name: string): Set<CountedConnection> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#sweptMs >= SWEEP_OF_ALL_MS) this.#sweepAll(nowMs);

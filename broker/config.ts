@@ -44,10 +44,7 @@ const topicName = /^[%|a-zA-Z0-9_-]{1,120}$/;
 const name = /^[%|a-zA-Z0-9_.-]{1,120}$/;
 const IP =
   /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}|(?=.*:.*:)[\da-fA-F:]{2,39})$/;
-/**
- * Labels separated by dots. The last one must not be a number, because the text would then be an
- * incomplete address.
- */
+/** Labels separated by dots. The last label is not a number, so a partial IP address does not match. */
 const HOST_NAME = /^(?=.{1,253}$)(?:\w(?:[\w-]{0,61}\w)?\.)*[a-zA-Z_](?:[\w-]{0,61}\w)?\.?$/;
 const INT_MAX = 2 ** 31 - 1;
 const milliseconds = { min: 1, max: INT_MAX };
@@ -434,7 +431,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
   ],
 };
 
-/** The timeout that a broker asks for. With less, it would count as dead between two heartbeats. */
+/** The timeout that the broker asks for. It is raised if it could expire between two heartbeats. */
 export function heartbeatTimeoutMs(
   config: BrokerConfig,
   option: 'brokerNotActiveTimeoutMillis' | 'controllerHeartBeatTimeoutMills',

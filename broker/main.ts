@@ -59,9 +59,9 @@ export interface BrokerOptions {
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
-  /** Further labels of all its metrics. */
+  /** Extra labels for all metrics of this broker. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** For backups and a restore; S3 if absent. */
+  /** Opens the bucket for backups and restores. The default uses S3. */
   readonly openBucket?: OpenBucket;
   /** If absent, all work for tiered storage is done on the broker's own thread. */
   readonly openTierThreads?: OpenTierThreads;
@@ -73,9 +73,7 @@ export interface Broker extends AsyncDisposable {
   /** The address that the broker listens on. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** The names of the served requests. */
   readonly requests: readonly string[];
-  /** The current role, master or slave. */
   readonly role: BrokerRole;
   /** What the broker has stored and copied, for tools in the same process. */
   readonly store: MessageStore;
@@ -88,7 +86,7 @@ export interface Broker extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** The second port is this much below the first. It serves no pulls, so sends never wait behind them. */
+/** The second port's distance below the first. It serves no pulls, so sends never wait behind them. */
 export const FAST_PORT_BELOW = 2;
 const DEPOSED = 'service not available now: this broker is no longer the master';
 
@@ -142,7 +140,7 @@ export async function startBroker(
     throw error;
   }
   schedule = () => server.schedule();
-  // Messages received during the start may be synced by now and must be answered.
+  // Run a turn now, to answer the sends that arrived and were synced while the broker started.
   schedule();
   const stopServices = startServices(servicesOf(parts, { server, groupPort, registration }));
   const { address } = server;
@@ -198,7 +196,7 @@ async function abandon(parts: BrokerParts): Promise<void> {
   userSharing.stop();
   await otherBrokers.close();
   await group.replication.stop();
-  // An older version applies the journal again only after a crash.
+  // If the save failed, force a recovery: older versions replay the journal only after a crash.
   if (journal.isOn && !tables.metadata.stop()) store.requireRecovery();
   await store.close();
 }
@@ -226,7 +224,7 @@ function createRegistration(parts: BrokerParts): Registration {
     hasTenant: (topic) => tables.users.tenants.findOwner(topic) !== undefined,
     siteFields: () => site?.surroundings?.fields,
     isHeld: () => escaped.isAwaited,
-    // Not with elections: a name server may still know a former master.
+    // Only for configured roles. With elections, a name server may still list a former master.
     onMaster: (master) => configured?.elections.onRegistered(master),
   });
   role.onChange(() => registration.refresh());
@@ -241,7 +239,7 @@ function createRegistration(parts: BrokerParts): Registration {
     site,
     users: tables.users,
     knownGroups: () => (config.authenticationEnabled ? parts.userSharing.groups.names() : []),
-    // Many topics would delay a switchover. Name servers need them only for routes to the primary.
+    // Register topics only if there is a primary to route to, as many topics would delay a switchover.
     onFields: ({ primaryAddr }) =>
       primaryAddr === undefined ? registration.askForMaster() : registration.refresh(),
   });
@@ -351,7 +349,7 @@ async function serveGroup(
   { config, group: { replication, role }, noteRefusal, runtime }: BrokerParts,
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
-  // The group port only passes on the bytes of clients, who do their own TLS handshakes.
+  // The group port uses no TLS itself. It relays raw bytes, including the clients' TLS handshakes.
   const { clock, disk, network } = plainOf(runtime);
   const { bindAddress: host, groupListenPort: port } = config;
   const groupAddress = parseAddress(config.groupAddress);

@@ -12,11 +12,11 @@ import type { Site } from '../site/site.ts';
 /** Longer than the group's address keeps its connections to a former master. */
 const NEW_ROLE_MS = 300;
 
-/** This broker's part in its group. */
+/** This broker's role and replication within its broker group. */
 export interface ReplicaGroup {
   readonly role: BrokerRole;
   readonly replication: Replication;
-  /** The same object, only in a group without elections, for the features that only such a group has. */
+  /** The same object as `replication`, with a narrower type. Set only in a group without elections. */
   readonly configured?: Replication<ConfiguredRoles>;
   /** Only a group with controllers can have a second site. */
   readonly site?: Site;
@@ -43,7 +43,7 @@ export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): Re
       },
       Kind,
     );
-  // The store accepts messages only while the role is that of the master.
+  // The store accepts messages only while this broker is the master.
   store.fence(true);
   role.onChange(() => store.fence(!role.isMaster));
   if (mode === 'configured') {
@@ -73,7 +73,7 @@ function modeOf(config: BrokerConfig): keyof typeof LOG_KINDS {
   return config.enableControllerMode ? 'controllers' : 'configured';
 }
 
-/** As in RocketMQ, the settings show the role that an election has decided. */
+/** Writes the elected role into the settings, so that tools see it there, as in RocketMQ. */
 function showRole(config: BrokerConfig, { brokerId, isMaster }: BrokerRole): void {
   const shown: Partial<BrokerConfig> = { brokerId, brokerRole: isMaster ? 'SYNC_MASTER' : 'SLAVE' };
   Object.assign(config, shown);

@@ -340,7 +340,7 @@ function brokerAdminHandlers(
       state: () => stateOf(parts),
       onConfigChanged: (names) => followSettings(parts, registration, names),
       removeUnusedTopics: () => {
-        // A replica may have messages of a topic before it has the topic.
+        // Only on a master, because a replica may get the messages of a topic before its settings.
         if (!parts.group.role.isMaster) return;
         for (const name of store.topicNames) {
           if (!topics.find(name) && !isSystemTopic(name)) parts.journal.removeQueues(name);

@@ -1,10 +1,10 @@
 /**
  * The services of a broker, and what each must start after. They stop in the reverse order
- * (`lifecycle/`), so each row stops while the rows that it names still run.
+ * (`lifecycle/`), so a service stops while the services in its `after` still run.
  *
- * A clean stop only saves work that recovery would otherwise do: if the process is killed during
- * the stop, nothing is lost. The store and the ports are open before the other services start,
- * because opening them takes time and can fail.
+ * A clean stop only saves work that recovery would otherwise do: if the process is killed while it
+ * stops, nothing is lost. The store and the ports are opened before the other services start, because
+ * opening them takes time and can fail.
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { RemotingServer } from '../../remoting/mod.ts';
@@ -34,7 +34,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
   const { delayService, timers, transactions, pop } = parts.delivery;
   let clientSweep: Timer | undefined;
   return table({
-    // It passes clients on to the master until the very end.
+    // The group port stops last, so that it relays clients to the master until the very end.
     groupPort: { after: [], stop: () => groupPort?.close() },
     store: { after: ['groupPort'], stop: () => closeStore(parts) },
     replicationClient: { after: ['store'], stop: () => replication.follower.client.close() },
@@ -52,13 +52,13 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     timerFiles: { after: ['journal'], start: () => timers?.open(), stop: () => timers?.close() },
     logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
     statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
-    // No request may change a table after its last save, or use a closed client.
+    // The server stops first, so that no request changes a saved table or uses a closed client.
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
     telemetry: { after: ['server'], ...exportsOf(parts) },
     intake: { after: ['userSharing', 'tenantUse', 'telemetry'], stop: () => intake.stop() },
-    // The master sends readers here until the role stops.
+    // The master redirects readers to this broker until the service `role` stops.
     zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },
     // The services of a master or a slave. A master delivers from the timer files.
     role: {
@@ -66,15 +66,15 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       start: () => role.start(),
       stop: () => role.stop(),
     },
-    // Senders that wait need the slaves, which are connected until the role stops.
+    // Stops before `role`, which disconnects the slaves, because waiting sends need the slaves.
     pendingAnswers: { after: ['role'], stop: () => waitForAnswers(parts) },
     membership: {
       after: ['pendingAnswers'],
       start: () => replication.elections.start(),
       stop: () => replication.stop(),
     },
-    // A stop first leaves the routes, so that clients use other brokers. A broker without a role
-    // must not be in any route: with elections, the first `onMaster` starts the registration.
+    // A stopping broker first leaves the routes, so that clients use other brokers. A broker without a
+    // role must not be in any route, so with elections, the first `onMaster` starts the registration.
     registration: {
       after: ['membership'],
       start: () => (replication.hasRole ? registration.start() : undefined),
@@ -84,7 +84,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     // they store no more messages that `pendingAnswers` would have to wait for.
     coldReads: { after: ['registration'], stop: () => coldReads.stop() },
     pop: { after: ['registration'], stop: () => void pop.finish() },
-    // A pull that long polling releases may then wait for the limit of cold reads.
+    // Stops before `coldReads`, because a released pull may then wait for the limit of cold reads.
     longPolling: { after: ['coldReads'], stop: () => polling.giveUpAll() },
     transactions: { after: ['registration'], stop: () => transactions.stop() },
     timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
@@ -98,7 +98,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       start: () => void (clientSweep = watchClients(parts.clients)),
       stop: () => clientSweep?.cancel(),
     },
-    // Refuses new messages. Waiting pops are refused for the same reason when `pop` wakes them.
+    // When it stops, new messages are refused. Waiting pops are refused too when `pop` wakes them.
     admission: {
       after: ['pop', 'longPolling', 'transactions', 'timerDelivery', 'delayLevels', 'clientSweep'],
       stop: () => admission.stop(),
@@ -113,7 +113,7 @@ function table<Name extends string>(services: Services<Name>): Services<Name> {
   return services;
 }
 
-/** The last export includes what happens during the stop. */
+/** The OpenTelemetry exporters. Their last export includes what happens while the broker stops. */
 function exportsOf({ metricExport, storing }: BrokerParts) {
   const running = [metricExport, storing.intake.spans].filter((one) => one !== undefined);
   const stop = async (): Promise<void> =>
@@ -126,7 +126,7 @@ function closeStore({ group, store }: BrokerParts): Promise<void> {
 }
 
 function saveMetadata({ journal, store, tables }: BrokerParts): void {
-  // An older version applies the journal again only after a crash.
+  // If the save failed, force a recovery: older versions replay the journal only after a crash.
   if (!tables.metadata.stop() && journal.isOn) store.requireRecovery();
 }
 

@@ -20,10 +20,7 @@ export class DelayProgress {
   /** On a master: progress by level, including the copies that are not safe yet. */
   readonly #appended: Offsets = new Map();
   #hasMoved = false;
-  /**
-   * The progress at the time when the log ended at `logEnd`. It may be saved once the log is on
-   * disk up to there.
-   */
+  /** The progress when the log ended at `logEnd`. It may be saved once the log is on disk that far. */
   #settling: { readonly offsets: Offsets; readonly logEnd: number } | undefined;
   #settled: Offsets = new Map();
   /** Whether there is progress that `delayOffset.json` does not have yet. */
@@ -51,14 +48,14 @@ export class DelayProgress {
     this.#hasMoved = true;
   }
 
-  /** The log has copies of all messages of the level below `offset`, but may still lose the copies. */
+  /** Records that the level's messages below `offset` are copied to the log, but are not safe yet. */
   noteAppended(level: number, offset: number): void {
     if ((this.#appended.get(level) ?? this.next(level)) === offset) return;
     this.#appended.set(level, offset);
     this.changes.note(String(level));
   }
 
-  /** The progress that is true at the present end of the log. */
+  /** The level's progress, including all copies that are appended to the log so far. */
   entryOf(level: string): number {
     return this.#appended.get(Number(level)) ?? this.next(Number(level));
   }
@@ -68,13 +65,13 @@ export class DelayProgress {
     return Array.from(new Set([...this.#delivered.keys(), ...this.#appended.keys()]), String);
   }
 
-  /** Takes the progress that the log names. */
+  /** Sets a level's progress from a record of the journal. */
   setEntry(level: string, offset = 0): void {
     this.#appended.delete(Number(level));
     this.move(Number(level), offset);
   }
 
-  /** The log was cut, so only the settled progress is certain. */
+  /** Returns to the last settled progress, after the log was truncated. */
   goBack(): void {
     this.#appended.clear();
     this.#delivered.clear();
@@ -88,7 +85,7 @@ export class DelayProgress {
     return this.#settling === undefined && !this.#hasMoved;
   }
 
-  /** Called once a turn; cheap if nothing was delivered. */
+  /** Settles the progress whose messages are on disk and confirmed. Called once a turn, and cheap. */
   settle(watermarks: Watermarks & { readonly confirmOffset?: number }): void {
     const { writtenEnd, flushedEnd, confirmOffset = writtenEnd } = watermarks;
     if (this.#settling === undefined) {
@@ -101,11 +98,10 @@ export class DelayProgress {
     this.#settling = undefined;
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;
-    // Later progress must not wait for another turn: an idle broker has none.
+    // Settle later progress at once, because an idle broker may have no further turn.
     this.settle(watermarks);
   }
 
-  /** Loads the content of `delayOffset.json`. */
   load({ dataVersion, offsetTable }: DelayOffsetTable): void {
     this.#version = dataVersion;
     this.#settled = new Map(offsetTable);

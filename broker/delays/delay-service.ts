@@ -34,7 +34,7 @@ export class DelayService {
     this.#queues.clear();
   }
 
-  /** Log offset of the oldest message that is not delivered yet, on slaves too; or infinite. */
+  /** Log offset of the oldest undelivered message, or infinity. This also works on a slave. */
   neededFrom(): number {
     const { progress, store } = this.#parts;
     const waiting = store.queuesOf(SCHEDULE_TOPIC).map((queue) => {

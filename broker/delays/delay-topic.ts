@@ -23,9 +23,9 @@ export interface Destination {
   readonly properties: Buffer;
 }
 
-/** The first offset at or after `from` whose message may be in the log. Skip it only if `isIntact`. */
+/** The first offset from `from` on whose message may be in the log. Check `isIntact` before a skip. */
 export function firstWaiting(store: LogStore, queue: ConsumeQueue, from: number): number {
-  // One changed entry can hide the message before `minOffset`.
+  // A damaged entry can make `minOffset` too high by one, which would hide a message.
   const hidden = queue.minOffset - 1;
   const isWanted = hidden >= from && hidden >= queue.firstEntry;
   if (isWanted && !queue.isSurelyGone(hidden, store.minOffset)) queue.lowerMin(hidden);
@@ -53,8 +53,8 @@ export class DelayTopic {
   }
 
   /**
-   * Decides where a message for `target` is stored: in that queue, or in the delay topic if DELAY
-   * requests it; `properties` are changed then. Throws if the message could wait but never be
+   * Decides where a message for `target` is stored. If the message has the property DELAY, it goes to
+   * the delay topic, and `properties` are changed. Throws if the message could wait but never be
    * delivered.
    */
   route({ topic, queueId }: Target, properties: PropertyList): Destination {
@@ -70,7 +70,7 @@ export class DelayTopic {
     return { topic: this.#topic, queueId: level - 1, properties: properties.bytes() };
   }
 
-  /** Lets a message of this topic wait again, at the last level. */
+  /** Puts a delayed message back into the delay topic, at the last level. */
   postpone(properties: PropertyList): Destination {
     properties.set(PROPERTY.DELAY, String(this.levels));
     return { topic: this.#topic, queueId: this.levels - 1, properties: properties.bytes() };
@@ -80,10 +80,7 @@ export class DelayTopic {
     return this.#topic.stored.queue(level - 1);
   }
 
-  /**
-   * The topic exists from the start on, unless an operator has deleted it; then it is created
-   * again.
-   */
+  /** The delay topic. It is created again if an administrator has deleted it. */
   get #topic(): Topic {
     const found = this.#topics.find(SCHEDULE_TOPIC);
     return found ?? this.#topics.create(newTopic(SCHEDULE_TOPIC, this.levels));

@@ -43,7 +43,7 @@ export interface DelayedQueueParts {
   readonly sent: SendCounts;
   readonly delayTopic: DelayTopic;
   readonly progress: DelayProgress;
-  /** Port to the acting master: what a slave has delivered through other groups. */
+  /** The messages that a slave, as acting master, has already delivered through other groups. */
   readonly escaped: {
     readonly isAwaited: boolean;
     hasDelayed(level: number, queueOffset: number, logOffset: number): boolean;
@@ -68,7 +68,7 @@ export class DelayedQueue {
   #next: number;
   /** Number of copies that the log has not confirmed yet. */
   #open = 0;
-  /** The time of the running turn. */
+  /** The time at which the current turn began. */
   #nowMs = 0;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -123,7 +123,7 @@ export class DelayedQueue {
     for (let count = 0; this.#next < queue.maxOffset; count++) {
       const entry = this.#entry;
       queue.entries(this.#next, COPIES_PER_TURN.messages, entry);
-      // Otherwise the entry stands for a message that was lost with a part of the log.
+      // An entry that is not a message is a placeholder for one that was lost with a part of the log.
       const isMessage = entry.count > 0 && entry.isMessage(0);
       if (count >= copiesOfTurn(this.#parts.intake) || store.appendedEnd >= logEndMax) {
         this.#timer?.cancel();
@@ -138,7 +138,7 @@ export class DelayedQueue {
     }
   }
 
-  /** Loads the entries that one turn may need. */
+  /** Loads from disk the queue entries that one turn may need. Returns true if the caller must wait. */
   #loadsEntries(queue: ConsumeQueue): boolean {
     const read = (): void => {
       const first = queue.isRemoved
@@ -159,7 +159,7 @@ export class DelayedQueue {
     );
   }
 
-  /** Returns undefined after a bug. The next master would hit it too, so it must not end this broker. */
+  /** Catches bugs and returns undefined. Otherwise the message would crash each new master in turn. */
   #attempt(offset: number, logOffset: number, route: Route): number | undefined {
     try {
       return this.#copy(offset, logOffset, route);
@@ -239,7 +239,7 @@ export class DelayedQueue {
     return this.#elapsed.hasPassed(message.queueOffset, maxOffset) ? 0 : waitMs;
   }
 
-  /** Whether a former master still has this copy. If its log is cut later, the progress goes back. */
+  /** Whether a former master's log still has the copy. A later truncation resets the progress. */
   #isStillInLog(logEnd: number): boolean {
     return this.#isStopped && logEnd <= this.#parts.store.writtenEnd;
   }
@@ -270,7 +270,7 @@ export class DelayedQueue {
       this.#parts.progress.noteAppended(this.#level, this.#next);
       this.wake();
     }
-    // Messages skipped after the last copy are done too.
+    // If no copy is pending, the progress also includes the messages skipped after the last copy.
     if (this.#open === 0) this.#parts.progress.move(this.#level, this.#next);
     else if (!isLost) this.#parts.progress.move(this.#level, offset + 1);
   }

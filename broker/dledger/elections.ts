@@ -21,7 +21,7 @@ const ELECTION_TICKS = 40;
 const HEARTBEAT_TICKS = 4;
 /** After this long without a master, the broker logs what the group waits for. */
 const WARN_TICKS = 5 * ELECTION_TICKS;
-/** After this, a broker is fit without its snapshot: a master that cannot send it needs a rival. */
+/** After this time a broker may lead without its snapshot, to replace a master that cannot send it. */
 const INSTALL_TICKS_MAX = 2 * ELECTION_TICKS;
 /** The first term of a new group is the number of seconds since this time. Epochs have 31 bits. */
 const TERMS_BEGIN_MS = Date.UTC(2020, 0);
@@ -43,7 +43,7 @@ export class DledgerElections implements Elections {
   readonly #unsaved: SampledWarning;
   readonly #noMaster: SampledWarning;
   readonly #tickMs: number;
-  /** The role in the broker's file. The settings later show the elected role. */
+  /** Whether the config file says slave. Saved here, because elections overwrite that setting. */
   readonly #wasSlave: boolean;
   #isStarted = false;
   /** Until this time, this broker becomes the master only if no other broker does. */
@@ -58,7 +58,7 @@ export class DledgerElections implements Elections {
     this.#replication = replication;
     const members = (this.#members = peersOf(config));
     replication.ownId = members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
-    // Raft accepts no loss.
+    // With Raft, a follower never accepts the loss of confirmed records.
     replication.follower.lossEpoch = -1;
     const voters = this.#members.map(({ brokerId }) => brokerId);
     const votes = (voters.length >> 1) + 1;
@@ -101,13 +101,14 @@ export class DledgerElections implements Elections {
 
   async listen(open: OpenPort): Promise<void> {
     const take = (message: StreamMessage): void => {
-      // This broker neither votes nor wins, but campaigns: the answers show whom to ask for the repair.
+      // While its log is damaged, the broker campaigns only to learn from the answers who can repair
+      // it.
       if (this.#replication.store.damagedTail.isOpen && message.kind !== 'heartbeat') return;
       this.#run(() => this.#raft.step(message));
     };
     const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
     this.#replication.atStop?.push(() => server.close());
-    // A master without this port would be elected again and again, and confirm nothing.
+    // Open the replication port now. A master without it would be re-elected, but confirm nothing.
     const logPort = await this.#replication.replicas.holdPort();
     this.#replication.atStop?.push(() => logPort.close());
   }
@@ -120,10 +121,10 @@ export class DledgerElections implements Elections {
   async elect(successor?: number): Promise<ElectionResult> {
     const { clock } = this.#replication.runtime;
     const id = this.#members.find(({ brokerId }) => brokerId === successor)?.id;
-    // Otherwise this broker could win again. If it is preferred, it would get the group back.
+    // Stand back for a while. Otherwise this broker could win again, above all if it is preferred.
     if (id === undefined) this.#standsBackUntilMs = clock.monotonicMs() + STAND_BACK_MS;
     this.#run(() => this.#raft.stepDown(id));
-    // The successor may need the vote of this broker, even if it is about to stop.
+    // Wait for the new leader. It may need this broker's vote, even if this broker is about to stop.
     const untilMs = clock.monotonicMs() + 3 * ELECTION_TICKS * this.#tickMs;
     while (this.#raft.leader === undefined && clock.monotonicMs() < untilMs) {
       await sleep(clock, POLL_MS);
@@ -134,17 +135,17 @@ export class DledgerElections implements Elections {
 
   #openLog(): Vote {
     const { epochs, state, store } = this.#replication;
-    // After a crash, only the checkpoint would show that log files were removed.
+    // After a crash without a checkpoint, we cannot tell whether log files were removed.
     const { lacksCheckpoint, wasCrash, wasOwnCrash } = store.facts();
     const hasLostAll = store.writtenEnd === 0 && epochs.last !== undefined;
     if (hasLostAll || (wasCrash && (lacksCheckpoint || !wasOwnCrash))) state.noteLack('lost');
-    // After a power cut the log may end before terms that it had reached.
+    // Drop the epochs that start after the end of the log, which a power cut may have shortened.
     epochs.cutAt(store.writtenEnd);
     epochs.adoptTerms(store);
     const vote = this.#file.load(this.#position.lastTerm);
     // The store is new, or may replace a lost one.
     if (vote.isBehind === true) state.noteLack('lost');
-    // The terms show which records are from the group.
+    // These notes are not needed, because the terms show which records came from the group.
     state.note({ exit: undefined, lone: undefined });
     return vote;
   }
@@ -172,12 +173,12 @@ export class DledgerElections implements Elections {
     return new StreamRaft(options, log, vote);
   }
 
-  /** Received bytes count before they are written, because they are acknowledged in the same turn. */
+  /** The end of the log for Raft. Unwritten bytes count, as they are acknowledged in the same turn. */
   get #position(): LogPosition {
     const { appendedEnd } = this.#replication.store;
     const last = appendedEnd === 0 ? undefined : this.#replication.epochs.at(appendedEnd - 1);
     const lastTerm = last?.epoch ?? PLAIN_EPOCH;
-    // Among equal plain logs, the master's wins: a slave may lack its first files and newest tables.
+    // If logs from before Raft tie, the old master wins: a slave may lack old files and new tables.
     const losesTie = this.#wasSlave && lastTerm === PLAIN_EPOCH && appendedEnd > 0;
     return { lastIndex: appendedEnd - Number(losesTie), lastTerm };
   }
@@ -224,7 +225,7 @@ export class DledgerElections implements Elections {
     const termOfRole = isLeader || leader !== undefined ? term : undefined;
     if (termOfRole === this.#termOfRole || store.damagedTail.isOpen) return;
     this.#termOfRole = termOfRole;
-    // Raft has let the brokers with room campaign first.
+    // Even a full broker may lead, because Raft has let the brokers with free disk campaign first.
     const mayUseReserve = true;
     if (leader !== undefined) {
       runtime.log.info('This broker is a slave', { leader, term });
@@ -239,7 +240,7 @@ export class DledgerElections implements Elections {
     if (this.#termOfRole !== undefined) this.#leaderlessTicks = 0;
   }
 
-  /** The group as controllers would describe it. */
+  /** Describes the group's members in the format that controllers use. */
   #describeMembers(): Buffer {
     const { config, core, follower, ownId, replicas, role } = this.#replication;
     if (follower.master !== undefined) {

@@ -43,7 +43,7 @@ export class RaftPort {
     this.#strangers = new SampledWarning(runtime, 'Refused a message of another DLedger group');
   }
 
-  /** `onLost`: the connection on which that broker sent its last message has closed. */
+  /** `onLost` is called when the connection that carried a broker's last message closes. */
   async listen(open: OpenPort, take: (one: StreamMessage) => void, onLost: (id: string) => void) {
     const { config, runtime } = this.#replication;
     const mixed = new SampledWarning(runtime, MIXED);
@@ -81,8 +81,9 @@ export class RaftPort {
   }
 
   /**
-   * Brokers with different lists of peers would count different majorities. A master with another
-   * `brokerName` would leave the group without a master in the routes.
+   * Refuses a sender with other settings. Brokers with different lists of peers would count different
+   * majorities. A master with another `brokerName` would leave the group without a master in the
+   * routes.
    */
   #requireSender(header: Header, { from, to }: StreamMessage, connection: { destroy(): void }) {
     const { brokerName: ownName, dLegerSelfId: ownId } = this.#replication.config;
@@ -93,7 +94,7 @@ export class RaftPort {
     if (peer !== undefined && found === expected) return peer;
     const reason = `it is from "${from}" for ${found}, this is ${expected}. Check brokerName, dLegerGroup, dLegerPeers and dLegerSelfId`;
     this.#strangers.raise({ reason });
-    // An old DNS record may have led here. The sender looks the name up again.
+    // The sender may have used an old DNS record. Closing makes it resolve the name again.
     connection.destroy();
     throw new Failure('InvalidParameter', `Cannot take a Raft message: ${reason}`);
   }

@@ -1,6 +1,7 @@
 /**
- * The term and the vote of a broker, in RocketMQ's file `currterm`. Two keys are ours:
- * `gantryBehind` is `isBehind` of a vote, and `gantryMembers` has the ids of the group that it joined.
+ * The term and the vote of a broker, in RocketMQ's file `currterm`. Gantry adds two keys:
+ * `gantryBehind` stores the vote's `isBehind`, and `gantryMembers` lists the member ids of the group
+ * that the broker joined.
  */
 import { parseProperties } from '../../config/mod.ts';
 import type { Vote } from '../../raft/mod.ts';
@@ -22,13 +23,13 @@ export class VoteFile {
     this.#path = `${config.storePathRootDir}/dledger-${config.dLegerSelfId}/currterm`;
   }
 
-  /** `logTerm` is the term of the last entry. RocketMQ does not sync the file, so it may be older. */
+  /** `logTerm` is the term of the log's last entry. The file's may be lower, as RocketMQ never syncs. */
   load(logTerm: number): Vote {
     finishReplacing(this.#disk, this.#path);
     const { entries } = parseProperties(readText(this.#disk, this.#path));
     const values = new Map(entries.map(({ key, value }) => [key, value]));
     const members = values.get('gantryMembers') ?? this.#members;
-    // Majorities of two different lists need not share a broker, so both could elect a master.
+    // Refuse a changed member list. The old and the new list could each elect a master.
     if (members !== this.#members) {
       throw new StoreError(
         'BadOption',
@@ -43,7 +44,7 @@ export class VoteFile {
     return { term, votedFor, ...(values.has('gantryBehind') && { isBehind: true }) };
   }
 
-  /** Durable when it returns. Throws `DiskError`. */
+  /** The vote is on disk when this method returns. Throws `DiskError`. */
   save({ term, votedFor = '', isBehind }: Vote): void {
     const ours = isBehind === true ? 'gantryBehind=true' : `gantryMembers=${this.#members}`;
     const text = `currTerm=${term}\nvoteLeader=${votedFor}\n${ours}\n`;

@@ -1,7 +1,7 @@
 /**
- * A master whose compacted queue lacks old messages copies it from another broker of its group.
- * Readers of these messages wait, as they do for a damaged record of the log. A slave copies from its
- * master instead (`replication/compacted-copy.ts`).
+ * If a master's compacted queue lacks old messages, the master copies the queue from another broker of
+ * its group. Readers of these messages wait meanwhile, as they do for a damaged record of the log. A
+ * slave copies from its master instead (`replication/compacted-copy.ts`).
  */
 import { DiskError } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -10,7 +10,7 @@ import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 import { askForRecord } from './record-source.ts';
 
-/** Readers wait for about this many seconds for a broker that does not answer. */
+/** About one attempt a second. Readers stop waiting for a silent broker after this many attempts. */
 const ATTEMPTS_MAX = 60;
 /** The pause between attempts after `ATTEMPTS_MAX`. */
 const PAUSE_MS = 60_000;
@@ -47,7 +47,7 @@ export function repairCompacted(replication: Replication): void {
   };
 }
 
-/** Resolves with whether every broker has given what it has. */
+/** Resolves with true if every other broker has sent its copy or has none. */
 async function askAll(replication: Replication): Promise<boolean> {
   const others = await replication.findOthers();
   if (others === undefined) return false;
@@ -68,12 +68,12 @@ async function copyFrom(replication: Replication, address: string): Promise<void
   const { follower, isStopped, role, store } = replication;
   const isFollowed = (): boolean => !isStopped() && role.isMaster;
   const { offer, source } = await askForOffer({ client: follower.client, address, isFollowed });
-  // A broker with another history has other messages at the same queue offsets.
+  // Compare the logs first. If they have diverged, the same queue offsets hold different messages.
   const offset = Math.max(offer.logOffset, store.minOffset);
   const body = await askForRecord(replication, address, offset);
   source.requireWanted();
   if (store.rawLog.copyForRepair(offset)?.equals(body) !== true) return;
-  // That broker may have removed values because of messages that an election has given up.
+  // Skip a queue that the other broker compacted based on messages that a failover has discarded.
   const queues = offer.queues.filter(
     ({ queueId, reliedEnd, topic }) =>
       store.compaction.has(topic) && reliedEnd <= store.topic(topic).queue(queueId).nextOffset,

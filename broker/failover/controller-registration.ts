@@ -18,9 +18,9 @@ import type { Site } from '../site/site.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 
-/** If the id stays in use for this many heartbeat timeouts, its user is not this broker's old process. */
+/** If the id is in use for this many heartbeat timeouts, another broker has it, not our old process. */
 const CONFLICT_TIMEOUTS = 3;
-/** The controllers have lost their state, or this broker was removed from the group. */
+/** Refusals which mean that the controllers lost their state, or removed this broker from the group. */
 const UNKNOWN = [
   'CONTROLLER_BROKER_METADATA_NOT_EXIST',
   'CONTROLLER_BROKER_NEED_TO_BE_REGISTERED',
@@ -45,9 +45,9 @@ export class ControllerRegistration {
   readonly #set: { readonly epoch: number };
   readonly #site: Pick<Site, 'minEpoch' | 'name'>;
   readonly #path: string;
-  /** The newest epoch that the log had at the start. */
+  /** The newest epoch in the log when the broker started. */
   readonly #epochAtStart: number;
-  /** The store has had an id, even if it has given it up since. */
+  /** True if the store has ever had a broker id, even if it has none now. */
   #wasMember = false;
   #isIdUnknown = false;
   #conflictSinceMs: number | undefined;
@@ -69,7 +69,7 @@ export class ControllerRegistration {
     this.#startId = replication.runtime.random.bytes(8).toString('hex');
   }
 
-  /** All that this broker says about itself. Each request takes the fields that its row names. */
+  /** All header fields that describe this broker. Each request encodes only the fields that it has. */
   get header() {
     const { address, config, core, follower, journal, ownId } = this.#replication;
     const { requiredCopies, role, runtime, state, store } = this.#replication;
@@ -117,7 +117,7 @@ export class ControllerRegistration {
     this.#isIdUnknown = false;
     const { header } = this;
     try {
-      // The registration may start an election, which needs the state of this log.
+      // Send a heartbeat first: the registration may start an election, which needs this log's state.
       await this.#controllers.ask(rows.BROKER_HEARTBEAT, { header });
       const answer = await this.#controllers.ask(rows.CONTROLLER_REGISTER_BROKER, { header });
       this.isRegistered = true;
@@ -130,7 +130,7 @@ export class ControllerRegistration {
     }
   }
 
-  /** If the controllers do not know this process, it rejects, and `isRegistered` becomes false. */
+  /** Rejects and clears `isRegistered` if the controllers do not know this process. */
   async askForState(): Promise<GroupState> {
     const { header } = this;
     try {
@@ -152,7 +152,7 @@ export class ControllerRegistration {
     return answer.header.generation ?? 0;
   }
 
-  /** Call it often with `onlyNews`: an election should not wait for the next regular heartbeat. */
+  /** `onlyNews` sends only if something changed. Use it often, so that elections need not wait. */
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;
     const epochs = `${core.epoch} ${this.#set.epoch} ${this.#site.minEpoch}`;
@@ -169,17 +169,17 @@ export class ControllerRegistration {
     if (lead > 0) state.note({ seen: { masterEpoch, setEpoch } });
   }
 
-  /** Notes the most brokers ever in sync together, unless some were removed from the group since. */
+  /** Saves the largest size that the SyncStateSet ever had, capped at the current number of brokers. */
   #noteGroupSize(inSyncCount: number, replicaCount?: number): void {
     const { requiredCopies, state } = this.#replication;
-    // Controllers without a history do not know all brokers yet, and older ones do not count them.
+    // The count is missing if controllers are old, or have no history and do not know all brokers.
     if (replicaCount === undefined || inSyncCount < Math.max(1, requiredCopies)) return;
     const groupSize = Math.min(Math.max(state.saved.groupSize ?? 0, inSyncCount), replicaCount);
     state.note({ groupSize });
   }
 
   async #applyFor(formerId: number | undefined): Promise<number> {
-    // Controllers that do not know this store may count their epochs anew.
+    // Forget the epochs seen so far. Controllers that do not know this store may count from the start.
     this.#replication.state.note({ seen: undefined });
     const { disk } = this.#replication.runtime;
     const { brokerAddress, brokerName, clusterName, invokeTime } = this.header;

@@ -30,9 +30,9 @@ export class Controllers {
   readonly #steady: RemotingClient;
   readonly #config: Replication['config'];
   #route: Route | undefined;
-  /** The controllers that gave no answer since the leader last gave one directly. */
+  /** The controllers that have failed to answer since the last direct answer from the leader. */
   readonly #failed = new Set<string>();
-  /** Whether each controller can fence brokers, by its last answer. */
+  /** For each controller, whether its last answer said that it can fence brokers. */
   readonly #canFence = new Map<string, boolean>();
 
   /**
@@ -56,7 +56,7 @@ export class Controllers {
       return reply;
     } catch (error) {
       const isOther = isRefusal(error, 'CONTROLLER_NOT_LEADER');
-      // An old DNS record may have led to another controller.
+      // An old DNS record may have led to the wrong controller, so connect again.
       if (isOther) this.#client.disconnect(address);
       if (error instanceof NetworkError) this.#failed.add(address);
       if (isOther || error instanceof NetworkError) this.#route = undefined;
@@ -64,7 +64,7 @@ export class Controllers {
     }
   }
 
-  /** Any controller may hold the next election. */
+  /** Whether all controllers can fence brokers. Any of them may hold the next election. */
   get canAllFence(): boolean {
     return this.#config.controllerAddr.every((it) => this.#canFence.get(formatAddress(it)));
   }
@@ -74,13 +74,14 @@ export class Controllers {
     for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
-        // A controller that is down must not slow the senders. If it is old, the replicas warn it.
+        // Assume yes, so a dead controller does not slow sends. An old one gets the replicas' lag
+        // warning.
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }
   }
 
-  /** The brokers of the group, in sync and not. Rejects like `ask`. */
+  /** The brokers of the group, both in sync and out of sync. Rejects like `ask`. */
   async askForMembers() {
     const request = { header: {}, body: brokerNames.encode([this.#config.brokerName]) };
     const { body } = await this.ask(controllerRequests.CONTROLLER_GET_SYNC_STATE_DATA, request);
@@ -91,7 +92,7 @@ export class Controllers {
   broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
     const addresses = new Set(this.#config.controllerAddr.map((address) => formatAddress(address)));
-    // A controller that has just joined may lead before `controllerAddr` names it.
+    // Include the leader: a controller that has just joined may lead before `controllerAddr` lists it.
     if (this.#route !== undefined) addresses.add(this.#route.address);
     const remark = this.#failed.size > 0 ? FOR_LEADER : this.#route?.remark;
     for (const address of addresses) {
@@ -101,7 +102,7 @@ export class Controllers {
     }
   }
 
-  /** Uses the first answer that leads to a leader. An isolated controller names none, or is late. */
+  /** Asks all controllers who leads, and uses the first usable answer. An isolated one gives none. */
   async #findRoute(): Promise<Route> {
     const answers = this.#config.controllerAddr.map(async (controller): Promise<Route> => {
       const address = formatAddress(controller);

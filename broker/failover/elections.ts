@@ -54,17 +54,19 @@ export class ControllerElections implements Elections {
   readonly #replication: Replication;
   readonly #controllers: Controllers;
   readonly #registration: ControllerRegistration;
-  /** The last epoch for which this broker was elected while too few brokers had room. */
+  /** The last epoch in which this broker was elected while too few brokers had free disk space. */
   #fullEpoch: number | undefined;
-  /** The other brokers as last known since this broker's election: the controllers may be down later. */
+  /** The other brokers of the group, cached since this broker's election in case controllers go down. */
   #others: Others;
   #ignoredEpoch = -1;
-  /** This broker had a role when the controllers forgot it, and has no new role yet. */
+  /**
+   * True if the controllers have forgotten this broker while it had a role, until it gets a new role.
+   */
   #isDetached = false;
   #isSyncing = false;
-  /** The last warning about the controllers, while it still holds. */
+  /** The last warning that was logged about the controllers; undefined once the problem is gone. */
   #warning: string | undefined;
-  /** The replicas that a name server knows. A master asks them only if no name server knows it. */
+  /** The replicas that a name server lists. A master asks for them only if it is not listed itself. */
   #listed: readonly number[] = [];
   #full: readonly number[] = [];
 
@@ -92,7 +94,7 @@ export class ControllerElections implements Elections {
       this.quorum,
       this.site,
     );
-    // After a power cut the log may end before epochs that it had reached.
+    // Drop the epochs that start after the end of the log, which a power cut may have shortened.
     epochs.cutAt(store.writtenEnd + 1);
     this.countDisks = diskCounter(replication, recallOthers);
   }
@@ -141,7 +143,7 @@ export class ControllerElections implements Elections {
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
     this.site.tick();
-    // The controllers may be waiting for the final end of this log.
+    // Report at once, because the controllers may be waiting to learn where this log ends.
     if (!core.isElected) this.quorum.epoch = state.syncStateSetEpoch;
     this.#registration.sendHeartbeat({ onlyNews: true });
   }
@@ -162,7 +164,9 @@ export class ControllerElections implements Elections {
     }
   }
 
-  /** The chosen broker is the live replica in sync with the lowest id, or else the master. */
+  /**
+   * The live in-sync replica with the lowest id takes the backups. If there is none, the master does.
+   */
   async isChosenForBackups(): Promise<boolean> {
     if (!this.#replication.hasRole) return false;
     const members = await this.#controllers.askForMembers();
@@ -173,7 +177,9 @@ export class ControllerElections implements Elections {
     return this.#replication.ownId === chosen;
   }
 
-  /** Controllers must not be behind the last epoch that other brokers may know too. */
+  /**
+   * Whether the controllers' epoch is older than an epoch that this broker shares with other brokers.
+   */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
     const { core, epochs, hasRole, runtime, state } = this.#replication;
     const sharedEpoch = (state.formerRank ?? epochs.last)?.epoch ?? -1;
@@ -187,7 +193,7 @@ export class ControllerElections implements Elections {
     return true;
   }
 
-  /** If the disk refuses, the next state from the controllers leads here again. */
+  /** Becomes master. If the disk refuses, this is tried again with the controllers' next state. */
   #win(state: GroupState): void {
     const { masterEpoch } = state;
     const mayUseReserve = this.#fullEpoch === masterEpoch;
@@ -202,7 +208,7 @@ export class ControllerElections implements Elections {
     if (this.#replication.lead(masterEpoch, mayUseReserve, { masterEpoch }) || mayUseReserve) {
       return;
     }
-    // If no other broker could take sends either, consumers need this broker as their master.
+    // This disk is full. If the others cannot take sends either, lead anyway, to serve consumers.
     void this.countDisks().then((disks) => {
       const needed = Math.max(1, this.#replication.requiredCopies);
       if (disks === undefined || (!disks.isGroupFull && disks.notFull >= needed)) return;
@@ -224,7 +230,7 @@ export class ControllerElections implements Elections {
 
   #lose({ masterAddress, masterBrokerId: masterId, masterEpoch }: GroupState): void {
     const { ownId, runtime } = this.#replication;
-    // An earlier process of this broker may have been elected.
+    // The named master may be an earlier process of this broker. Then there is no master to follow.
     const address = masterId === ownId ? undefined : parseAddress(masterAddress ?? '');
     this.contact = 'electors';
     this.#others = undefined;
@@ -235,11 +241,11 @@ export class ControllerElections implements Elections {
 
   async #findReplicationPort(master: Address): Promise<void> {
     const { follower, isStopped, runtime } = this.#replication;
-    // Each election has its own object, even if the address is the same.
+    // Each election creates a new `master` object, so this also detects a re-election at one address.
     const isWanted = (): boolean => follower.master === master && !isStopped();
     for (; isWanted(); await sleep(runtime.clock, PORT_RETRY_MS)) {
       const answer = await this.#greet(master);
-      // An old DNS record may have led to a broker of another group.
+      // An old DNS record may have led to a broker of another group, so connect again.
       if (answer instanceof RemoteRefusal) this.#replication.client.disconnect(master);
       if (answer instanceof Error || !isWanted()) continue;
       const log = parseAddress(answer.header.masterHaAddress ?? '');
@@ -288,7 +294,7 @@ export class ControllerElections implements Elections {
     if (this.#warning !== what) runtime.log.warn(`${what}; trying again`, { reason });
     this.#warning = what;
     if (isStopped() || (hasRole && this.#registration.isRegistered)) return;
-    // The log of a slave must stand still while controllers without a history compare the logs.
+    // A slave stops copying, because controllers without a history must compare logs that do not grow.
     if (hasRole && !this.#isDetached) {
       this.#isDetached = true;
       follower.distrustLog();
@@ -297,7 +303,9 @@ export class ControllerElections implements Elections {
     runtime.clock.after(REGISTER_RETRY_MS, () => this.#sync());
   }
 
-  /** A slave that reaches no controller may still reach its master. */
+  /**
+   * Checks whether the master answers. A slave that reaches no controller may still reach its master.
+   */
   async #probe(master: Address | undefined): Promise<void> {
     const hasElectors = (): boolean => this.contact === 'electors';
     if (hasElectors()) this.contact = 'master';
@@ -316,20 +324,22 @@ export class ControllerElections implements Elections {
     this.follow(stateOf(answer));
   }
 
-  /** By address, because the controllers still list the former id of a replaced disk. */
+  /** Identifies brokers by address, because the controllers still list the old id of a replaced disk. */
   async #findOthers(): Promise<Others> {
     const members = await this.#controllers.askForMembers().catch(withoutAnswer);
     if (members === undefined) return undefined;
     const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
     const byAddress = Map.groupBy(all, ({ brokerAddress }) => brokerAddress);
-    // Before its registration, this broker does not know its id.
+    // Remove this broker by address too, because it does not know its id before it has registered.
     byAddress.delete(formatAddress(this.#replication.address));
     return [...byAddress]
       .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== this.#replication.ownId))
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
   }
 
-  /** A full replica asks too, so that it knows the answer when it is elected. */
+  /**
+   * Finds the in-sync brokers with a full disk. A full replica asks too, to be ready if it is elected.
+   */
   async #findFull(): Promise<void> {
     const members = this.#replication.store.isFull
       ? await this.#controllers.askForMembers().catch(withoutAnswer)

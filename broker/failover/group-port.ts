@@ -1,11 +1,12 @@
 /**
- * Two ways to reach the present master by one address. RocketMQ's clients request routes only every
- * 30 seconds; if the address stays the same, they need no new route after a failover. Either the master
- * holds that address, or every broker accepts clients on the group port, and the slaves relay them to
- * the master. Then a load balancer in front of the group needs to know nothing about elections.
+ * Two ways to reach the current master by one fixed address. RocketMQ's clients request routes only
+ * every 30 seconds; with a fixed address, they need no new route after a failover. Either the master
+ * itself listens on that address, or every broker accepts clients on the group port, and the slaves
+ * relay them to the master. In the second case, a load balancer in front of the group need not know
+ * about elections.
  *
- * The master gets the address of a client from a PROXY header. After an election the connections to the
- * former master are closed, so that clients reconnect to the new one.
+ * The master learns the address of a relayed client from a PROXY header. After an election the
+ * connections to the former master are closed, so that clients reconnect to the new master.
  */
 import type { ListenerOptions, NoteRefusal, RemotingServer } from '../../remoting/mod.ts';
 import {
@@ -26,12 +27,14 @@ import type { Replication } from '../replication/replication.ts';
 
 const CONNECT_MS_MAX = 1000;
 /**
- * Connections stay open this long after an election, so that the last answers of the former master
- * arrive, and the pulls that follow them are answered too. A Java client may wait 30 seconds for a pull
- * that was on its way at the close.
+ * Connections stay open this long after an election. So the last answers of the former master arrive,
+ * and the client's next pulls are answered too. If a connection closes during a pull, a Java client may
+ * wait 30 seconds for the answer.
  */
 const FORMER_MS = 100;
-/** While no master can be reached, a client waits for the next one. */
+/**
+ * While no master can be reached, a relay keeps trying, so that its client waits for the next master.
+ */
 const RETRY_MS = 20;
 const WAIT_MS_MAX = 5000;
 
@@ -46,11 +49,11 @@ export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
 /** The connection of a client, and the connection that leads on to the master. */
 interface Relay {
   readonly remote: Address;
-  /** The master closes idle connections. */
+  /** Always 0, because closing idle connections is left to the master. */
   readonly quietSweeps: 0;
   readonly client: Connection;
   master?: Connection | undefined;
-  /** The number of elections before the relay's last attempt to reach the master. */
+  /** The value of the election counter when the relay last tried to reach the master. */
   elections: number;
 }
 
@@ -76,12 +79,12 @@ export class GroupPort {
     this.#listener = await network.listen(address, (connection) => this.#accept(connection));
   }
 
-  /** Another broker became the master, perhaps this one. */
+  /** Call it when the group has a new master, which may be this broker. */
   onElected(): void {
     const { clock, replication, server } = this.#parts;
     const reconnectMs = replication.config.groupReconnectMillis;
     const [relays, elections] = [[...this.#relays], ++this.#elections];
-    // A relay that has waited for this election is connected to the new master by then.
+    // A relay that was waiting for this election connects to the new master in time, and stays open.
     const isStale = (relay: Relay) => relay.master === undefined || relay.elections < elections;
     if (!replication.role.isMaster) {
       clock.after(FORMER_MS, () => void server.stopListening(this.#options));
@@ -123,7 +126,7 @@ export class GroupPort {
     const early: Buffer[] = [];
     const onData = (bytes: Buffer): void => {
       client.pause();
-      // A silent client gets no connection to the master.
+      // Connect to the master only when the client sends its first bytes.
       if (early.push(Buffer.from(bytes)) === 1) void this.#connect(relay, early);
     };
     return { ...this.#forward(relay, 'client', 'master'), onData };
@@ -154,7 +157,7 @@ export class GroupPort {
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
     for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
       const { core, follower } = this.#parts.replication;
-      // No client is passed on to the other site.
+      // A standby does not relay clients to its master, which is at the other site.
       const master = core.isStandingBy ? undefined : follower.master;
       relay.elections = this.#elections;
       try {
@@ -181,7 +184,7 @@ export class GroupPort {
   }
 }
 
-/** A service of the master. The former master may hold the address a little longer. */
+/** Listens on the group address while this broker is master. Retries while a former master holds it. */
 export function holdGroupAddress({ clock, log }: Runtime, server: RemotingServer, at: Address) {
   let wanted: ListenerOptions | undefined;
   const listen = async (options: ListenerOptions): Promise<void> => {
@@ -200,9 +203,9 @@ export function holdGroupAddress({ clock, log }: Runtime, server: RemotingServer
     }
   };
   return {
-    // Shared, because a frozen former master cannot release the address.
+    // Listen in shared mode, because a frozen former master cannot release the address.
     start: (): void => void listen({ address: { ...at, isShared: true } }),
-    /** Clients that came by this address are disconnected, and find the next master there. */
+    /** Disconnects the clients of this address. They reconnect to it and reach the next master. */
     stop(): void {
       if (wanted !== undefined) void server.stopListening(wanted);
       wanted = undefined;

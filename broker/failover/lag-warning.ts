@@ -1,11 +1,11 @@
 /**
- * Controllers that were rolled back or restored do not know that a replica in sync may lack confirmed
- * records. So each broker remembers this itself, and warns the controllers in its heartbeats.
+ * Controllers that were rolled back or restored do not know that an in-sync replica may lack confirmed
+ * records. So each broker remembers this fact itself, and warns the controllers in its heartbeats.
  */
 import type { Timer } from '../../runtime/mod.ts';
 import type { Replication } from '../replication/replication.ts';
 
-/** Within this time, the master has heard from the same controllers, and waits for all members. */
+/** Time in which the master also hears from these controllers, and begins to wait for all members. */
 const MASTER_LEARNS_MS = 2000;
 
 interface Told {
@@ -15,7 +15,7 @@ interface Told {
 
 export class LagWarning {
   readonly #replication: Replication;
-  /** The epoch of the last set whose members could lag, while this broker may still be behind. */
+  /** Set while this broker may be behind: the epoch of the last SyncStateSet that allowed lag. */
   #setEpoch: number | undefined;
   #timer: Timer | undefined;
 
@@ -30,7 +30,7 @@ export class LagWarning {
   follow({ laggingMax, syncStateSetEpoch }: Told): void {
     if ((laggingMax ?? 0) > 0) this.#set(syncStateSetEpoch);
     else if (this.#setEpoch === undefined) return;
-    // The master has checked the members of a newer set.
+    // A newer set without lag means that the master has checked that its members are complete.
     else if (laggingMax === 0 && syncStateSetEpoch > this.#setEpoch) this.#set(undefined);
     else this.#timer ??= this.#replication.runtime.clock.after(MASTER_LEARNS_MS, () => this.#end());
   }

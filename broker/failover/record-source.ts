@@ -1,6 +1,6 @@
 /**
- * Fetches records from the other brokers of the group, for a store whose log is damaged. If none has the
- * record, a standby asks the primary site.
+ * Fetches records from the other brokers of the group, to repair a damaged log. If no broker of the
+ * group has the record, a standby asks the primary site.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
@@ -8,7 +8,7 @@ import type { RecordSource, WantedRecord } from '../../store/mod.ts';
 import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 
-/** Consumers wait about this many seconds for a broker that does not answer. */
+/** One attempt a second. Consumers stop waiting for a silent broker after this many attempts. */
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 1000;
 
@@ -23,7 +23,7 @@ export function recordSource(
     for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
       const result = await askAll(replication, wanted);
       if (Buffer.isBuffer(result)) return result;
-      // A group that cannot take messages waits without a limit.
+      // If too few brokers answer for the group to take messages anyway, keep trying without a limit.
       if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
       if (result.away > 0 && ++attempts < ATTEMPTS_MAX) continue;
       const primary = findPrimarySite();
@@ -31,12 +31,13 @@ export function recordSource(
       const copy = await askOne(replication, primary, wanted).catch(requireExpected);
       return Buffer.isBuffer(copy) ? copy : undefined;
     }
-    // Without a copy the record would count as lost, and the readers that still run would skip it.
+    // Never resolves while stopping. Otherwise the record would count as lost, and readers would skip
+    // it.
     return Promise.withResolvers<undefined>().promise;
   };
 }
 
-/** Resolves with the first valid copy, or with how many brokers (this one too) lack it or are down. */
+/** Resolves with the first valid copy, or with the counts of brokers that lack it and that are down. */
 async function askAll(replication: Replication, wanted: WantedRecord) {
   const others = await replication.findOthers();
   if (others === undefined) return { answered: 0, away: 1 };
@@ -53,7 +54,7 @@ async function askAll(replication: Replication, wanted: WantedRecord) {
 async function askOne(replication: Replication, address: string, wanted: WantedRecord) {
   const copy = await askForRecord(replication, address, wanted.offset);
   if (!wanted.isValid(copy)) return undefined;
-  // Without an epoch, a former master may have another record at this offset.
+  // Without an epoch, check the copy's content: a former master may have another record at this offset.
   if (replication.epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
   for (const { bytes, offset } of wanted.findWitnesses(copy)) {
     const theirs = await askForRecord(replication, address, offset);
@@ -62,7 +63,7 @@ async function askOne(replication: Replication, address: string, wanted: WantedR
   return undefined;
 }
 
-/** Empty unless that broker has the same epoch at `offset`. */
+/** Fetches a record from a broker. The result is empty unless it has the same epoch at `offset`. */
 export async function askForRecord({ client, epochAt }: Replication, from: string, offset: number) {
   const { epoch = -1, start: epochStart = -1 } = epochAt(offset) ?? {};
   const header = { offset, epoch, epochStart };

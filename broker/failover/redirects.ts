@@ -20,22 +20,23 @@ import type { Users } from '../users/users.ts';
 
 type Table = typeof brokerRequests;
 
-/** A repeated heartbeat must be accepted: at a second `GO_AWAY` a Java client fails its open requests. */
+/** No `GO_AWAY` within this time. A second one would make a Java client fail its open requests. */
 const REPEAT_MS = 1000;
 /**
- * If a thread begins a request just when a Java client reads `GO_AWAY`, the client closes the connection
- * with all open requests (`tryLock` in `ChannelWrapper.reconnect`). So its senders are kept waiting.
+ * How long the connection's input is held back before and after `GO_AWAY`, so that the client's senders
+ * wait. If a thread begins a request just when a Java client reads `GO_AWAY`, the client closes the
+ * connection with all open requests (`tryLock` in `ChannelWrapper.reconnect`).
  */
 const QUIET = { beforeMs: 20, afterMs: 10 };
 /**
- * Waiting pulls and pops are answered after this time, so that they move too. By then the requests that
- * were held back have been read. If a connection breaks after a Java client has left it, the client
- * does not fail its requests: a pull would wait 30 seconds for its timeout.
+ * Waiting pulls and pops are answered after this time, so that they move to the new connection. By then
+ * the held-back input has been read. They must not stay: if the old connection breaks, a Java client
+ * does not fail its requests, so a pull would wait 30 seconds for its timeout.
  */
 const RELEASE_MS = 60;
 /** How long a check of the group is valid, and how long a heartbeat waits for one. */
 const CHECK = { validMs: 250, waitMs: 200 };
-/** Bounds the table of attempts. The oldest entry is forgotten. */
+/** Limits the table of redirect attempts. When it is full, the oldest entry is dropped. */
 const COUNTED_MAX = { clients: 10_000, idLength: 255 };
 
 export interface RedirectParts {
@@ -73,7 +74,7 @@ export function withRedirects(
 class Redirects {
   readonly #parts: RedirectParts;
   readonly #dueFromMs = new WeakMap<ServerConnection, number>();
-  /** By client id, because a load balancer may always choose the same broker for a client. */
+  /** Redirect attempts by client id. A load balancer may always send a client to the same slave. */
   readonly #attempts = new Map<string, number>();
   #check = { untilMs: -Infinity, isWhole: Promise.resolve(false) };
 
@@ -85,7 +86,7 @@ class Redirects {
   /** Call it for each heartbeat that was served. Returns the id of a client that should move now. */
   findDue({ command, connection }: Request<Table, 'HEART_BEAT'>): string | undefined {
     const { config } = this.#parts;
-    // Clients in other languages may name a version whose behaviour they do not have.
+    // Only Java clients: other clients may report a version number without behaving like it.
     if (command.language !== JAVA || !followsGoAway(command)) return undefined;
     const clientId = this.#findClientId(connection);
     if (clientId === undefined || clientId.length > COUNTED_MAX.idLength) return undefined;
@@ -95,7 +96,7 @@ class Redirects {
     return (this.#attempts.get(clientId) ?? 0) < config.groupRedirectsMax ? clientId : undefined;
   }
 
-  /** Rejects with `GO_AWAY` if a new connection is safe now. */
+  /** Rejects with `GO_AWAY` if the client can safely reconnect now. Otherwise returns `response`. */
   async refuseOr<T>(
     response: T | Promise<T>,
     clientId: string,
@@ -107,7 +108,7 @@ class Redirects {
     throw new Failure('GoAway', 'This connection passes through a slave: connect again');
   }
 
-  /** Counts an attempt, and resolves when it is time for the answer. */
+  /** Counts a redirect attempt, and resolves when `GO_AWAY` may be sent. */
   #prepare(clientId: string, connection: ServerConnection): Promise<void> {
     const { clock } = this.#parts;
     connection.wasSentAway = true;
@@ -119,7 +120,7 @@ class Redirects {
     return sleep(clock, QUIET.beforeMs);
   }
 
-  /** The load balancer may still lead to a dead broker, where the sends of a client would fail. */
+  /** Whether all brokers are up. If not, the load balancer could send the client to a dead broker. */
   #isGroupWhole(): Promise<boolean> {
     const { clock } = this.#parts;
     const nowMs = clock.monotonicMs();
@@ -131,13 +132,15 @@ class Redirects {
     return this.#check.isWhole;
   }
 
-  /** Whether the user has a limit of connections, which former connections would use up. */
+  /** Whether the user has a connection quota. The old connections of redirects would use it up. */
   #hasQuota({ userName }: ServerConnection): boolean {
     const user = this.#parts.users.find(userName);
     return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;
   }
 
-  /** True for the first heartbeat of a connection, and shortly after that or after an attempt. */
+  /**
+   * Whether a heartbeat may be a repeat: the first on a connection, or soon after that or a redirect.
+   */
   #mayBeRepeated(connection: ServerConnection): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     const dueFromMs = this.#dueFromMs.get(connection);
@@ -152,7 +155,7 @@ class Redirects {
     if (others === undefined) return false;
     const size = Math.max(1 + others.length, replication.elections.quorum.voters.length);
     if (replication.core.caughtUp.members.length < size) return false;
-    // While nothing is sent, a dead broker does not fall behind.
+    // Ask each broker directly, because a dead broker still looks caught up while nothing is sent.
     const answers = others.map(({ address }) => askForFacts(replication.client, address));
     return !(await Promise.all(answers)).includes(undefined);
   }

@@ -1,11 +1,11 @@
 /**
- * The SyncStateSet: the brokers of a group that keep up with its log. Controllers elect the master only
- * from this set, and know how many members may lack a confirmed record: `laggingMax`. That is 0 unless
- * the master waits for a majority only. This is the master's view. It proposes what
- * `../replication/sync-state-policy.ts` wants.
+ * The master's view of the SyncStateSet: the brokers of a group that keep up with its log. Controllers
+ * elect the master only from this set. They know `laggingMax`, the number of members that may lack a
+ * confirmed record. It is 0 unless the master waits only for a majority. This class proposes to the
+ * controllers the rule that `../replication/sync-state-policy.ts` chooses.
  *
  * Invariant: all confirmed records meet every rule that the controllers may elect by. So while a
- * proposal is on its way, or its answer was lost, senders wait for both the old rule and the new one.
+ * proposal is in flight, or its answer was lost, senders wait for both the old rule and the new rule.
  * And while brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
  */
 import { syncStateSet as setBody } from '../../protocol/bodies/mod.ts';
@@ -22,7 +22,7 @@ const ALTER = controllerRequests.CONTROLLER_ALTER_SYNC_STATE_SET;
 
 interface Owner {
   readonly controllers: Controllers;
-  /** The controllers did not accept a proposal: they may have elected another master. */
+  /** Called if the controllers refuse a proposal. They may have elected another master. */
   readonly onRefused: () => void;
   readonly onChanged: () => void;
 }
@@ -41,12 +41,12 @@ export class SyncStateSet implements Quorum {
   #hasEligibleReplicas = false;
   /** As the controllers last reported them; undefined if the controllers do not know these fields. */
   #announced: Pick<GroupState, 'laggingMax' | 'requiredCopies'> = {};
-  /** The controllers are certain to expect that this many members may be behind. */
+  /** How many members may lag, as far as the controllers are certain to know. */
   #laggingMax = 0;
   #masterEpoch = 0;
   #isProposing = false;
   #nextProposalMs = 0;
-  /** A proposal may have taken effect. A state that is requested after this time shows the outcome. */
+  /** Set while a proposal's result is unknown. A state requested after this time shows the result. */
   #unsureUntilMs: number | undefined;
 
   constructor(replication: Replication, owner: Owner) {
@@ -58,7 +58,7 @@ export class SyncStateSet implements Quorum {
     return this.electable;
   }
 
-  /** Nothing is confirmed while the set is too small. */
+  /** How many members must have a record to confirm it. Unreachable while the set is too small. */
   get votes(): number {
     const { length } = this.electable;
     if (!this.#replication.config.allAckInSyncStateSet) return 0;
@@ -88,7 +88,7 @@ export class SyncStateSet implements Quorum {
     return this.#replication.config.minInSyncReplicas;
   }
 
-  /** This broker was elected. */
+  /** Call it when this broker has been elected. */
   begin(known: GroupState): void {
     this.#masterEpoch = known.masterEpoch;
     this.#wanted = allOf(known.syncStateSet);
@@ -106,7 +106,7 @@ export class SyncStateSet implements Quorum {
       // Within an epoch, a broker can stop being eligible, but cannot become eligible.
       this.#hasEligibleReplicas &&= known.hasEligibleReplicas === true;
       this.#announced = known;
-      // This answer may be older than the last proposal.
+      // Keep the lower value, because this answer may be older than the last proposal.
       this.#laggingMax = Math.min(this.#laggingMax, known.laggingMax ?? 0);
     }
     this.#replication.step({ kind: 'quorumChanged' });
@@ -114,7 +114,7 @@ export class SyncStateSet implements Quorum {
 
   /** Resolves a proposal with an unknown result, by a state that was requested at `askedMs`. */
   settle(askedMs: number, syncStateSetEpoch: number): void {
-    // A proposal that is on its way may have taken effect after this answer.
+    // A proposal in flight may take effect after this answer, so the answer settles nothing.
     if (this.#isProposing || askedMs < (this.#unsureUntilMs ?? Number.POSITIVE_INFINITY)) return;
     if (syncStateSetEpoch === this.epoch) this.#waitFor([]);
     this.#unsureUntilMs = undefined;
@@ -127,8 +127,7 @@ export class SyncStateSet implements Quorum {
     const wanted = this.#ruleFor([...members, ...joining]);
     if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
     if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
-    // Replicas do not wait for a sync. So the former master stays eligible until this master has
-    // synced.
+    // Replicas do not wait for a sync. So keep the former master eligible until this log is synced.
     if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
     const ready = [wanted, this.#ruleFor(members)].find((rule) => this.#isMet(rule));
     if (ready !== undefined && this.#isNew(ready)) this.#begin(ready);
@@ -176,7 +175,8 @@ export class SyncStateSet implements Quorum {
   #begin(rule: Rule): void {
     assert(rule.voters.includes(this.#replication.ownId), 'a master in its own SyncStateSet');
     const before = this.#proposed;
-    // If the set becomes too small, the controllers compare the logs as they are now.
+    // For a set that is too small, wait for old and new members: the controllers will compare their
+    // logs.
     const isTooSmall = rule.voters.length < this.inSyncMin;
     const awaited = isTooSmall ? allOf([...this.electable, ...rule.voters]) : rule;
     if (!before.some((it) => isSame(it, awaited))) this.#waitFor([...before, awaited]);
@@ -207,7 +207,7 @@ export class SyncStateSet implements Quorum {
     this.#nextProposalMs = nowMs + RETRY_MS;
     const mayHaveArrived = error instanceof NetworkError && error.code !== 'Refused';
     if (mayHaveArrived) this.#unsureUntilMs = nowMs + UNSURE_MS;
-    // A former leader may have replicated the proposal: only the next leader knows.
+    // A former leader may have replicated the proposal. Only the next leader knows the result.
     else if (isRefusal(error, 'CONTROLLER_NOT_LEADER')) {
       this.#unsureUntilMs = Math.max(this.#unsureUntilMs ?? 0, nowMs);
     }

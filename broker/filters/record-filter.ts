@@ -5,9 +5,9 @@ import type { PropertyReader, QueueQuery } from '../../store/mod.ts';
 
 export type RecordFilter = NonNullable<QueueQuery['accepts']>;
 
-/** Work is counted in the characters of properties that a filter reads. Each value counts too. */
+/** Work is measured in characters of properties read. Each value that is read adds this much more. */
 const WORK_OF_VALUE = 20;
-/** About ten milliseconds, and a tenth of a second. */
+/** The work limits: about 10 ms for one read, and about 100 ms for one message. */
 const WORK_MAX = { ofRead: 2_000_000, ofMessage: 20_000_000 };
 
 /** Passes messages for which `evaluate` is true. */
@@ -32,7 +32,7 @@ export function recordFilter(
   const accepts = (logOffset: number, size: number): boolean => {
     found = properties.find(logOffset, size);
     ofMessage = WORK_OF_VALUE * (evaluate.valueCount ?? 1);
-    // A damaged record is found, and the queue repaired, when it is to be sent.
+    // Accept a damaged record. The code that sends it detects the damage and repairs the queue.
     const isAccepted = found === undefined || evaluate(counting) === true;
     ofRead += ofMessage;
     return isAccepted;

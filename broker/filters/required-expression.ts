@@ -30,7 +30,7 @@ export function requireExpression(
   }
 }
 
-/** The refusal of a long filter must fit into a header. */
+/** Shortens a long expression, because the refusal that quotes it must fit into a header. */
 function cut(text: string): string {
   return text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}…` : text;
 }

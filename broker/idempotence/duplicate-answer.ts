@@ -25,11 +25,11 @@ export interface Duplicate {
   /** The properties of the request, which all messages of a batch share. */
   readonly properties: Properties;
   readonly isBatch: boolean;
-  /** More fields of the answer. */
+  /** Extra header fields for the answer. */
   readonly more?: Readonly<Record<string, string>> | false;
 }
 
-/** Answers when `stored`, the result of `Duplicates.find`, is as safe as a new message has to be. */
+/** Answers once the original messages (`stored`) are flushed or replicated as a new send requires. */
 export function answerDuplicate(
   { intake, answer }: AnswerParts,
   { command, connection, topic, properties, isBatch, more }: Duplicate,

@@ -41,7 +41,7 @@ export interface Sending {
   readonly messages: readonly SentMessage[];
 }
 
-/** How many messages with the same key are compared, besides the messages of the batch itself. */
+/** Maximum number of stored messages with the same key to compare, in addition to the batch itself. */
 const OTHERS_MAX = 16;
 /** The index knows times in whole seconds. */
 const INDEX_STEP_MS = 1000;
@@ -81,8 +81,9 @@ export class Duplicates {
   }
 
   /**
-   * Whether an older message may have the key of `stored`, which was just appended to `topic`. If so,
-   * take it back and ask `find`. Nearly always the answer is no, and nothing was read from the log.
+   * A quick test of whether an older message may have the key of `stored`, which was just appended. If
+   * true, undo the append and call `find`. It is nearly always false, and then nothing was read from
+   * the log.
    */
   mayHave({ stored: topic }: Topic, stored: Appended): boolean {
     const { config, store } = this.#parts;
@@ -113,13 +114,13 @@ export class Duplicates {
       const isThere = record?.topic === storedIn.name && this.#isInQueue(storedIn, record);
       if (!isThere || !isSame(record, message, topic)) break;
       found.push(record);
-      // A batch is stored in one piece.
+      // The messages of a batch are stored one after another.
       at = this.#parts.store.rawLog.skipHeader(at + record.size);
     }
     return found;
   }
 
-  /** Messages of a deleted topic are still in the log. */
+  /** Whether the message is still in its queue. The log also keeps the messages of a deleted topic. */
   #isInQueue({ stored }: Topic, { logOffset, queueId, queueOffset }: DecodedRecord): boolean {
     if (logOffset >= this.#parts.store.confirmOffset) return true;
     const queue = stored.queue(queueId);
@@ -134,8 +135,8 @@ function refuseDuringRepair(): never {
 }
 
 /**
- * If a consumer publishes a received message again, that is intended; the property REGION shows
- * that it came from a broker. Half messages may be stored twice, because all copies end together.
+ * Whether this send is checked for duplicates. A received message that a consumer publishes again (it
+ * has the property REGION) is not checked. Nor is a half message, because all its copies end together.
  */
 function isWanted({ topic, storedIn, messages }: Sending): boolean {
   if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return false;
@@ -157,7 +158,7 @@ function isSame(record: DecodedRecord, message: SentMessage, topic: Topic): bool
   );
 }
 
-/** The broker names the queue of a lite topic itself, so only the stored message has that name. */
+/** Prefers the lite topic, because the broker adds the queue's name only to the stored message. */
 function lightQueuesOf(properties: Properties): string | undefined {
   return properties.get(PROPERTY.LITE_TOPIC) ?? properties.get(PROPERTY.INNER_MULTI_DISPATCH);
 }

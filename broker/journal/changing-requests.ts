@@ -59,7 +59,7 @@ interface SafeAnswerParts extends Pick<JournalParts, 'clock' | 'metadata' | 'sto
   readonly locks: Pick<QueueLocks, 'noteAllSafe' | 'wasRenewal'>;
   readonly role: Pick<BrokerRole, 'isMaster' | 'isStandby' | 'changes'>;
   readonly hasElections: boolean;
-  /** Whether the group may have another master, without this broker being able to learn of it. */
+  /** Whether another master may have been elected without this broker knowing. */
   readonly mayBeDeposed: () => boolean;
 }
 
@@ -68,8 +68,9 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   const answerWhenSafe = waitingForReplicas(parts);
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof BrokerHandlers] as Handler;
-    // Tools send these requests to all brokers, and stop at the first refusal. A slave that removed a
-    // topic would not get its messages again.
+    // A slave ignores these requests but reports success, because tools send them to all brokers and
+    // stop at the first refusal. If a slave removed a topic itself, it would not get the messages
+    // again.
     const isOnlyCopied =
       name.startsWith('AUTH_') || (name === 'DELETE_TOPIC_IN_BROKER' && !hasElections);
     const answer: Handler = (request) => {
@@ -85,12 +86,14 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   return { ...handlers, ...Object.fromEntries(wrapped) };
 }
 
-/** Without a journal, only a file keeps a change of offsets or locks. */
+/**
+ * Delays the answer until changed offsets or locks are saved. Without a journal, only files keep them.
+ */
 function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => unknown): unknown {
   const before = metadata.urgentOffsets;
   const save = (answer: unknown): unknown => {
     if (metadata.urgentOffsets === before) return answer;
-    // Consumers must go on while the disk is full.
+    // A failed save fails only admin requests, because consumers must go on while the disk is full.
     const saved = kind === 'admin' ? metadata.saved() : metadata.saved().catch(() => undefined);
     return saved.then(() => answer);
   };
@@ -98,7 +101,9 @@ function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => u
   return answer instanceof Promise ? answer.then(save) : save(answer);
 }
 
-/** Without a journal, only a checkpoint keeps the messages of a deleted topic from coming back. */
+/**
+ * Delays the answer until a checkpoint. Without a journal, a crash could bring deleted messages back.
+ */
 async function answerWhenRemoved({ clock, store }: SafeAnswerParts, run: () => unknown) {
   const answer = await run();
   if (!(await staysTrue(clock, CHECKPOINT_WAIT_MS, () => store.hasUnsafeRemovals))) return answer;
@@ -109,9 +114,9 @@ function waitingForReplicas(parts: SafeAnswerParts) {
   const { admission, clock, journal, locks, role, store } = parts;
   const lacksReplicas = (): boolean => role.isMaster && admission.whyUnsafe !== undefined;
   const isFull = (): boolean => role.isMaster && !store.isWritable;
-  /** When a request first found the disk full, and the `changes` of the role then. */
+  /** When a request first found the disk full, and the value of `role.changes` at that time. */
   let fullSince: { readonly ms: number; readonly changes: number } | undefined;
-  // If no replica takes over, consumers must go on. The journal gets their changes later.
+  // True if the disk stays full and no replica takes over. Consumers then go on without the journal.
   const staysFull = (): Promise<boolean> | false => {
     if (!isFull() || fullSince?.changes !== role.changes) fullSince = undefined;
     if (!isFull()) return false;
@@ -147,9 +152,9 @@ function findRefusal(parts: SafeAnswerParts, kind: Kind): string | undefined {
   if (role.isStandby) return 'this site is a standby, ask the primary';
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
-  // The next master gives the lock to another consumer when the lock has expired on that master.
+  // Refuse to renew a lock: a new master may let it expire and give it to another consumer.
   if (kind === 'lock' && mayBeDeposed()) return 'this broker is cut off from its group';
-  // An empty master that is alone may lead only because the controllers have lost their data.
+  // Refuse locks on an empty, lone master. It may lead only because the controllers lost their data.
   if (kind === 'lock') return store.writtenEnd === 0 ? admission.whyUnsafe : undefined;
   return journal.isOn && !store.isWritable ? 'the disk is full' : admission.whyUnsafe;
 }

@@ -1,14 +1,14 @@
 /**
  * The metadata journal: topics, groups, offsets, locks and the progress of waiting messages, as records
  * of the log. So they reach replicas in order with the messages, and are as safe as messages. The JSON
- * files are a copy that spares a start from reading the whole journal.
+ * files are a copy, so that a starting broker need not read the whole journal.
  *
- * The journal is switched on when a replica or a backup first asks for it. Other brokers write no
- * records.
+ * The journal is switched on when a replica or a backup first asks for it. Until then, a broker writes
+ * no records.
  *
  * A master changes its tables first and appends the records in the same turn. So after a restart or a
- * lost election the tables may have changes that the log lacks. Such a broker needs a snapshot: as a
- * replica it asks for one before it connects, and as a master it writes one.
+ * lost election the tables may have changes that the log lacks. The broker then needs a snapshot: a
+ * replica asks for one before it connects, and a master writes one.
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, DiskError, hasAny, runAtOnce, type Timer } from '../../runtime/mod.ts';
@@ -23,10 +23,10 @@ import { Replay } from './replay.ts';
 import type { TableReader } from './table-reader.ts';
 import { type Row, type SnapshotSteps, Writer, type WrittenSnapshot } from './writer.ts';
 
-/** Ordinary commits wait this long for more commits. A failover repeats the consumption of that time. */
+/** Ordinary commits are batched for this long. After a failover, their messages are consumed again. */
 const BATCH_MS = 50;
 const TICK_MS = 250;
-/** A new master makes some waiting changes of queues at once, so that their topics take messages. */
+/** A new master applies this many rounds of queue changes at once, so their topics can take sends. */
 const ROUNDS_AT_ELECTION = 16;
 
 export class MetadataJournal implements LogTable {
@@ -44,17 +44,17 @@ export class MetadataJournal implements LogTable {
   #endAsMaster = 0;
   /** The end of the snapshot that the tables are based on; undefined if they need a snapshot. */
   #snapshotEnd: number | undefined;
-  /** Who else needs a snapshot. Requests need not wait for such a snapshot. */
+  /** For whom else a snapshot must be written. Requests need not wait for that snapshot. */
   #wantedFor: Audience | undefined;
   #writing: { readonly audience: Audience; readonly steps: SnapshotSteps } | undefined;
   #snapshotRequests: PromiseWithResolvers<WrittenSnapshot | undefined> | undefined;
-  /** The next end of a turn has something to write, and whether that includes ordinary commits. */
+  /** Whether the end of the turn has something to write, and whether that includes ordinary commits. */
   #hasWork = false;
   #isBatchDue = false;
   #tick: Timer | undefined;
   #batch: Timer | undefined;
   #isRunning = false;
-  /** Since when damage has kept this broker from becoming master, over any number of elections. */
+  /** Since when damage at `position` has kept this broker from becoming master, across elections. */
   #blocked = { position: -1, sinceMs: 0 };
 
   constructor(parts: JournalParts) {
@@ -99,14 +99,15 @@ export class MetadataJournal implements LogTable {
     }
     if (metadata.journalOffset === undefined) return true;
     const { wasCrash, wasOurs, wasOwnCrash } = store.facts();
-    // Another program may have made later changes without any record.
+    // If another program wrote the store last, its files may be newer than the journal. Skip the
+    // records.
     if (!(wasCrash ? wasOwnCrash : wasOurs)) metadata.journalOffset = journalQueue(store).maxOffset;
     this.#moveBackTo(Math.min(metadata.journalOffset, this.#end));
     this.#applyConfirmed();
     return true;
   }
 
-  /** For tables that may lack entries. Returns whether the log has had a snapshot. */
+  /** Replays the whole journal, to restore lost entries. Returns whether the log had a snapshot. */
   applyFromStart(): boolean {
     this.forgetSnapshot();
     this.#moveBackTo(journalQueue(this.#parts.store).minOffset);
@@ -127,13 +128,13 @@ export class MetadataJournal implements LogTable {
     if (!this.isOn) return;
     const { metadata, store, tables } = this.#parts;
     this.#applyConfirmed();
-    // Deliveries that are not confirmed are only in the journal, so the next start must apply it.
+    // Advance the saved offset only if the next start need not replay a delivery or a deletion.
     const hasDeliveries = tables.delays.isSettled && tables.timers?.isSaved() !== false;
     const isDurable = hasDeliveries && this.#queueChanges.lastDeletion < store.checkpointEnd;
     if (isDurable) metadata.journalOffsetAtStop = this.#doneOffset;
   }
 
-  /** The log offset of the oldest record that a start would apply; or infinite. */
+  /** The log offset of the oldest record that a restart would replay, or infinity. */
   neededFrom(): number {
     const { journalOffset: offset } = this.#parts.metadata;
     const at = offset === undefined ? -1 : journalQueue(this.#parts.store).logOffsetOf(offset);
@@ -181,7 +182,7 @@ export class MetadataJournal implements LogTable {
     return hasSnapshot && logTables.isInstalled;
   }
 
-  /** The master has written a snapshot. Resolves when a restart would apply it too. */
+  /** Tells a replica where its master has written a snapshot. Resolves when that position is saved. */
   async expect({ snapshotOffset, snapshotEnd }: WrittenSnapshot): Promise<void> {
     assert(!this.#isMaster, 'a replica to expect a snapshot');
     // The snapshot replaces all earlier records.
@@ -190,7 +191,7 @@ export class MetadataJournal implements LogTable {
     await this.#parts.metadata.saveOffsets();
   }
 
-  /** A snapshot that is not confirmed yet may not be in the log of the next master. */
+  /** Forgets an unconfirmed snapshot, because the new master's log may not have it. */
   onOtherMaster(): void {
     if ((this.#snapshotEnd ?? 0) > this.#parts.store.confirmOffset) this.forgetSnapshot();
   }
@@ -199,7 +200,7 @@ export class MetadataJournal implements LogTable {
     this.#snapshotEnd = undefined;
   }
 
-  /** The master keeps no journal, so the records in the log will soon be out of date. */
+  /** Call it if the master keeps no journal. The records in the log will then become outdated. */
   switchOff(): void {
     assert(!this.#isMaster, 'a master to keep its journal');
     if (this.isOn) this.#reader.readAll();
@@ -208,7 +209,7 @@ export class MetadataJournal implements LogTable {
     this.forgetSnapshot();
   }
 
-  /** Throws `DiskError` while a record waits for its repair. With `isLossAccepted`, only for a while. */
+  /** Throws `DiskError` while a record awaits repair; with `isLossAccepted`, up to `REPAIR_MS_MAX`. */
   prepareToLead(isLossAccepted: boolean): void {
     const { clock, store } = this.#parts;
     if (this.#isMaster || !this.isOn) return;
@@ -220,7 +221,9 @@ export class MetadataJournal implements LogTable {
     throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
   }
 
-  /** A master that stopped at a damaged record would undo all later changes with its snapshot. */
+  /**
+   * Skips damaged records. If a master stopped at one, its next snapshot would undo all later changes.
+   */
   skipDamage(): void {
     while (this.isOn && !this.#readAll()) {
       const text = 'The metadata journal is damaged: the changes of one record are lost';
@@ -243,19 +246,19 @@ export class MetadataJournal implements LogTable {
     return written;
   }
 
-  /** Appends a record that changes nothing, as a Raft leader needs it at the start of its term. */
+  /** Appends a record that changes nothing. A Raft leader needs one at the start of its term. */
   appendEmpty(): void {
     if (!this.#isWriter) return;
     this.#writer.append({});
     this.#wake();
   }
 
-  /** Sets the clock for the born time of records, from which a standby reads how current it is. */
+  /** Sets the clock for the born time of records. A standby measures its lag by that time. */
   dateBy(wallMs: () => number): void {
     this.#writer.clock = { wallMs };
   }
 
-  /** Removes the queues of a deleted topic: on a master with replicas, when that is confirmed. */
+  /** Removes the queues of a deleted topic. A master with replicas waits until that is confirmed. */
   removeQueues(topic: string): void {
     if (topic === METADATA_JOURNAL_TOPIC) return;
     if (this.#isWriter) {
@@ -272,12 +275,12 @@ export class MetadataJournal implements LogTable {
     return this.#answers.whenSafe(undefined, () => mayBeUndone('late'));
   }
 
-  /** Whether an owner of a lock is not safe yet. */
+  /** Whether the grant of some lock is not safely replicated yet. */
   get hasUnsafeLocks(): boolean {
     return this.#writer.hasNewLocks || this.#writer.locksEnd > 0;
   }
 
-  /** Lets this turn write ordinary commits too. */
+  /** Writes the batched commits at the end of this turn. */
   readonly flush = (): void => {
     this.#batch?.cancel();
     this.#batch = undefined;
@@ -310,10 +313,10 @@ export class MetadataJournal implements LogTable {
   }
 
   onSafe(safeEnd: number): number {
-    // What was safe once stays safe, although the safe end goes back when replicas leave.
+    // Clear the mark, so that the locks stay safe even if `safeEnd` goes back when replicas leave.
     if (this.#writer.locksEnd <= safeEnd) this.#writer.locksEnd = 0;
     if (this.#queueChanges.run()) this.#parts.schedule();
-    // After the answer to a deletion, no request may see the old messages.
+    // Hold back the answer to a deletion until the queues are gone, so no later request sees them.
     return Math.min(safeEnd, this.#queueChanges.nextDeletion);
   }
 
@@ -369,7 +372,7 @@ export class MetadataJournal implements LogTable {
     if (this.isOn) this.flush();
   }
 
-  /** The log of a new master is the log of its group, confirmed or not. */
+  /** Applies even unconfirmed records, because the whole log of a new master is valid for its group. */
   #applyWholeLog(): void {
     const { store } = this.#parts;
     this.skipDamage();
@@ -379,7 +382,7 @@ export class MetadataJournal implements LogTable {
       const rest = this.#replay.apply(message, this.#snapshotEnd);
       if (typeof rest !== 'number') runAtOnce(rest);
     }
-    // The last snapshot has no end.
+    // The last snapshot in the log is incomplete, so a new one is needed.
     if (this.#replay.snapshot !== undefined) this.forgetSnapshot();
     this.#moveTo(this.#end);
   }
@@ -395,7 +398,7 @@ export class MetadataJournal implements LogTable {
 
   /** Returns false if the store refuses a snapshot that a broker waits for. */
   #continueSnapshot(): boolean {
-    // If these tables follow from the log, so do the tables of the replicas that have a snapshot.
+    // If this master's tables match the log, replicas that already have a snapshot need no new one.
     const audience = this.needsSnapshot ? 'all' : this.#wantedFor;
     if (audience === undefined) return true;
     if (this.#writing?.audience !== audience) {
@@ -439,7 +442,7 @@ export class MetadataJournal implements LogTable {
     });
   }
 
-  /** Reading continues at `offset`, and a restart begins there or earlier. Switches the journal on. */
+  /** Continues reading at `offset`, and makes a restart begin there or earlier. Turns the journal on. */
   #moveBackTo(offset: number): void {
     const { metadata } = this.#parts;
     metadata.ensureJournalled();
@@ -456,10 +459,10 @@ export class MetadataJournal implements LogTable {
   }
 
   /**
-   * Moves the journal offset in the files forward, a step at each tick. A start applies the records
-   * from that offset on, so the offset must never be ahead of the files or of the store's checkpoint:
-   * recovery brings back the later messages of a deleted topic, and the deletion must then be applied
-   * again.
+   * Advances the saved journal offset, one step at each tick. A restart replays the records from that
+   * offset on, so the offset must never be ahead of the files. Nor may it be ahead of the store's
+   * checkpoint: recovery brings back the messages of a topic deleted since, and the deletion must then
+   * be replayed.
    */
   *#advanceSavedOffset(): Generator<void, never> {
     const { metadata, store, tables } = this.#parts;

@@ -1,7 +1,8 @@
 /**
  * The tables whose state is in the log: metadata, delays, timers, transactions, POP and light queues.
- * Each has its own records. They share the rules for when a master appends and answers, how a replica
- * reads, what the retention keeps, and what a cut does (docs/adr/0049-tables-in-the-log.md).
+ * Each table has its own records. All share the rules for when a master appends and answers, how a
+ * replica reads, what the retention keeps, and what a truncation does
+ * (docs/adr/0049-tables-in-the-log.md).
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
@@ -20,9 +21,9 @@ export type Written = 'all' | 'later' | 'refused';
 export interface LogTable {
   /** Appends the changes, at the end of each turn. `isAwaited`: an answer waits for them. */
   write?(isAwaited: boolean): Written;
-  /** Called in each turn. Returns how much of the safe log has taken effect. */
+  /** Called in each turn. Returns the log offset, at most `safeEnd`, up to which changes are applied. */
   onSafe?(safeEnd: number): number;
-  /** The log offset of the oldest record that the table needs, on replicas too; or infinite. */
+  /** The log offset of the oldest record that the table needs, or infinity. Also used on replicas. */
   neededFrom?(): number;
   /** See `RetentionHold`. */
   readonly isOpenEnded?: boolean;
@@ -34,7 +35,7 @@ export interface LogTable {
 export type Safety = 'safe' | 'late' | Failure;
 
 export interface SafetyWaiter {
-  /** Must not append. */
+  /** The callback must not append to the log. */
   onSafety(safety: Safety): void;
 }
 
@@ -44,7 +45,9 @@ interface LogTablesParts extends ReaderParts {
 
 export class LogTables {
   readonly #parts: LogTablesParts;
-  /** The newest first: a table may change the tables that it is built on, so it writes before them. */
+  /**
+   * The table added last comes first. It may change the tables that it builds on, so it writes first.
+   */
   readonly #answers: Answers[] = [];
   readonly #readers: TableReader[] = [];
 
@@ -53,7 +56,9 @@ export class LogTables {
     parts.store.observe({ onLost: (from) => this.#onLost(from) });
   }
 
-  /** If so, a replica must be ready to lead, and only replicas can confirm that a master still leads. */
+  /**
+   * True in a group with elections. Replicas must then be ready to lead, and must confirm the master.
+   */
   get mayBeElected(): boolean {
     return this.#parts.replication.hasElections;
   }
@@ -68,7 +73,7 @@ export class LogTables {
     return false;
   }
 
-  /** `name` tells a person which table delays the retention. */
+  /** `name` appears in messages that say which table delays the retention. */
   add(name: string, table: LogTable): Answers {
     const answers = new Answers(this.#parts, table);
     this.#answers.unshift(answers);
@@ -131,8 +136,9 @@ interface Batch {
 }
 
 /**
- * The requests that wait until their changes of a table are as safe as a sent message. They wait first
- * for the table's records, and then for the log up to those records. Each is told exactly once.
+ * The requests that wait until their changes to a table are as safe as a sent message. First the table
+ * appends its records, and then the log must become safe up to them. Each waiter is notified exactly
+ * once.
  */
 export class Answers {
   readonly table: LogTable;
@@ -161,7 +167,7 @@ export class Answers {
     this.#turn.waiters.push(waiter);
   }
 
-  /** Like `tell`, for a handler. Without `ifLate`, a late answer is sent, so that consumers go on. */
+  /** Like `tell`, as a promise. If the result is `late`, it still resolves, unless `ifLate` is given. */
   whenSafe<T>(answer: T, ifLate?: () => Failure): Promise<T> {
     return new Promise((resolve, reject) => {
       const onSafety = (safety: Safety): void => {
@@ -186,7 +192,7 @@ export class Answers {
     this.#decide(({ logEnd }) => logEnd <= safeEnd, 'safe');
   }
 
-  /** Refuses the waiters that need more than the log before `keptEnd`. */
+  /** Refuses the waiters whose records end after the log offset `keptEnd`. */
   refuse(doubt: keyof typeof DOUBTS, keptEnd = -1): void {
     if (!this.isEmpty) this.#decide(({ logEnd }) => logEnd > keptEnd, mayBeUndone(doubt));
   }

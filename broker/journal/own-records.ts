@@ -5,12 +5,12 @@ import type { WholeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 
 /**
- * A delayed message can name any topic, but it keeps the address of its sender. No connection has this
- * address.
+ * The born host of the broker's own records. No client has this address, so no client can forge a
+ * record, not even with a delayed message, which can name any topic.
  */
 export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 
-/** If RocketMQ reads a record too, its `host` is the broker. */
+/** Builds a record. Pass the broker as `host` if RocketMQ reads this kind of record too. */
 export function ownRecord(
   { clock, host = NO_CLIENT }: { readonly clock: Pick<Clock, 'wallMs'>; readonly host?: Host },
   topic: Topic,
@@ -31,7 +31,7 @@ export function ownRecord(
   };
 }
 
-/** Undefined if the body is something else: clients can get messages into system topics too. */
+/** Undefined if the body cannot be decoded. Clients can get messages into system topics too. */
 export function decodeOwn<T>(codec: { decode(bytes: Buffer): T }, body: Buffer): T | undefined {
   try {
     return codec.decode(body);

@@ -1,4 +1,4 @@
-/** What the files of the metadata journal work with. */
+/** The dependencies that the modules of the metadata journal share. */
 import type { BrokerConfig } from '../config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { Intake } from '../storing/intake.ts';

@@ -1,19 +1,19 @@
 /**
- * Changes of queues that records of the journal ask for. They destroy data, so each change waits until
- * its record is confirmed. A cut of the log cancels the change. Meanwhile the topic takes no messages,
- * because they would get wrong offsets.
+ * Applies the queue changes that journal records ask for, such as deletions. A change destroys data, so
+ * it waits until its record is confirmed, and is cancelled if the log loses the record. While a change
+ * waits, its topic takes no messages, because they would get wrong offsets.
  */
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, DiskError } from '../../runtime/mod.ts';
 import type { JournalParts } from './parts.ts';
 import type { Place } from './records.ts';
 
-/** Each change may open the files of a topic. */
+/** Small, because each change may open the files of a topic. */
 const CHANGES_PER_TURN = 16;
 
 interface QueueChange {
   readonly topic: string;
-  /** The next offset of each queue; none if the topic has no messages. */
+  /** The next offset of each queue; empty if the topic has no messages. */
   readonly ends: ReadonlyMap<number, number>;
   /** The log offset at which the queues had these `ends`. */
   readonly at: number;
@@ -29,7 +29,7 @@ export class QueueChanges {
   readonly #deletions = new Set<QueueChange>();
   /** The same changes, by topic. */
   readonly #byTopic = new Map<string, Set<QueueChange>>();
-  /** The topics that this master has deleted, until the log has the record. */
+  /** The topics that this master has deleted, but whose deletion is not in the log yet. */
   readonly planned = new Set<string>();
   /** The log offset of the last deletion that was made; -1 if there is none. */
   lastDeletion = -1;
@@ -84,11 +84,11 @@ export class QueueChanges {
         ends.delete(queueId);
       }
     }
-    // For a queue that changes, only the last change counts.
+    // If a queue has several waiting changes, only the last one counts.
     return new Map([...(changes.at(-1)?.ends ?? []), ...ends]);
   }
 
-  /** Makes some of the changes; returns whether more could be made at once. */
+  /** Applies some of the changes. Returns true if more changes are ready. */
   run(): boolean {
     for (let count = 0; count < CHANGES_PER_TURN; count++) {
       const change = firstOf(this.#waiting);
@@ -99,11 +99,11 @@ export class QueueChanges {
     return true;
   }
 
-  /** Makes the topic's changes now, because a message for it waits. Returns whether the topic is open. */
+  /** Applies a topic's changes now, because a send waits. Returns whether the topic takes messages. */
   hurry(topic: string): boolean {
     if (this.planned.has(topic)) return false;
     for (const change of this.#byTopic.get(topic) ?? []) {
-      // Without ends the topic may be removed, which is impossible in the middle of an append.
+      // A change with empty `ends` may remove the topic, which is not allowed during an append.
       if (!this.#attempt(change, change.ends.size > 0)) return false;
       this.#end(change);
     }
@@ -125,7 +125,7 @@ export class QueueChanges {
     }
   }
 
-  /** The log has lost its records from `logOffset` on. Returns the topics of cancelled deletions. */
+  /** Cancels the changes recorded from `logOffset` on. Returns the topics of cancelled deletions. */
   cancelFrom(logOffset: number): string[] {
     const cancelled = [...this.#waiting].filter(({ place }) => place.logOffset >= logOffset);
     for (const change of cancelled) this.#end(change);
@@ -141,7 +141,7 @@ export class QueueChanges {
     this.#deletions.delete(change);
     const hasMore = changes.size > 0;
     if (!hasMore) this.#byTopic.delete(name);
-    // When the store removed the queues, it also forgot their type.
+    // Apply the settings again, because the store forgot the queue type when it removed the queues.
     const topic = topics.find(name);
     topic?.update(topic.config);
     if (hasMore || store.topicNames.has(name)) store.topic(name).isClosed = hasMore;

@@ -6,8 +6,9 @@ import { findMessage } from '../storing/store-message.ts';
 import { decodeOwn, NO_CLIENT } from './own-records.ts';
 
 /**
- * The flag of a message says who needs it, so that other brokers skip it without decoding: all brokers,
- * a broker that repairs its files, or a broker that has no snapshot yet.
+ * Who needs a record: all brokers, a broker that repairs its files, or a broker that has no snapshot
+ * yet. The value is stored in the message's flag, so that other brokers skip the record without
+ * decoding it.
  */
 export const AUDIENCE = { all: 0, repair: 1, newcomer: 2 } as const;
 export type Audience = keyof typeof AUDIENCE;
@@ -33,7 +34,7 @@ export function hasUnconfirmedDeletion(store: QueueStore, logOffset: number): bo
   return false;
 }
 
-/** The confirmed records from the newest back to `logOffset`; undefined for a damaged entry. */
+/** Yields the confirmed records from the newest back to `logOffset`. Damaged ones are undefined. */
 export function* readBack(store: QueueStore, logOffset = Number.NEGATIVE_INFINITY) {
   const queue = journalQueue(store);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {

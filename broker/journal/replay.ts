@@ -1,4 +1,4 @@
-/** What a record of the journal does to the tables and queues. Applying records again does no harm. */
+/** Applies the records of the journal to the tables and queues. Applying a record twice does no harm. */
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';
 import { type DecodedRecord, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, type Slices, visitInSlices } from '../../runtime/mod.ts';
@@ -7,10 +7,10 @@ import type { QueueChanges } from './queue-changes.ts';
 import { AUDIENCE, type Place, readBack, recordOf } from './records.ts';
 import type { Row } from './writer.ts';
 
-/** Decoding and applying this much of a record counts as one item of a slice. */
+/** This many bytes of a record count as one unit of work in a slice. */
 const BYTES_PER_ITEM = 128;
 
-/** A snapshot whose end has not come yet, and what it has named so far. */
+/** A snapshot that is being read, and the keys that it has listed so far. */
 interface OpenSnapshot {
   readonly begin: Place;
   readonly keys: ReadonlyMap<Row, Set<string>>;
@@ -36,7 +36,7 @@ export class Replay {
     this.#queueChanges = queueChanges;
   }
 
-  /** For a repair: the last whole repair snapshot is applied too, when the reader gets there. */
+  /** Makes the replay also apply the last complete repair snapshot, which it normally skips. */
   includeRepairSnapshot(): void {
     let last: number | undefined;
     for (const { offset, record } of readBack(this.#parts.store)) {
@@ -47,10 +47,10 @@ export class Replay {
     }
   }
 
-  /** See `ReadTable`. The tables follow from the snapshot before the log offset `snapshotEnd`. */
+  /** See `ReadTable`. Snapshots for new replicas are skipped from the log offset `snapshotEnd` on. */
   apply(message: DecodedRecord, snapshotEnd = Number.POSITIVE_INFINITY): number | Slices {
     const { logOffset, queueOffset } = message;
-    // A snapshot that lacks a record would remove the keys of that record.
+    // Abandon a snapshot with a missing record. Otherwise the keys of that record would be removed.
     if (queueOffset !== this.#last + 1) this.snapshot = undefined;
     this.#last = queueOffset;
     if (!this.#needs(message, snapshotEnd)) return 0;
@@ -94,14 +94,14 @@ export class Replay {
     }
   }
 
-  /** At the end of a snapshot, removes what the master does not have. */
+  /** At the end of a snapshot, removes the keys and queues that the snapshot did not list. */
   *#removeUnnamed(snapshot: OpenSnapshot, end: JournalRecord, logOffset: number): Slices {
     for (const [row, named] of snapshot.keys) {
       yield* visitInSlices(row.table.keys(), (key) => {
         if (!named.has(key)) this.#set(row, key, undefined);
       });
     }
-    // A start must apply the whole snapshot again, until these changes are made.
+    // Until these removals are done, a restart must replay the whole snapshot.
     const { logOffset: at, queueOffset } = snapshot.begin;
     const removal = { ends: new Map(), at, place: { logOffset, queueOffset }, isDeletion: false };
     yield* visitInSlices(end.endsSnapshot === true ? this.#parts.store.topicNames : [], (topic) => {
@@ -114,12 +114,12 @@ export class Replay {
   #set(row: Row, key: string, value: unknown): void {
     this.#asLog(row.name, key, () => row.table.setEntry(key, value));
     this.snapshot?.keys.get(row)?.add(key);
-    // The log has set this key, so a local change of it is void.
+    // The value from the log replaces any local change of this key that is not written yet.
     row.urgent.delete(key);
     row.batched.delete(key);
   }
 
-  /** All replicas apply each entry. After a bug they keep the former value, so they do not all crash. */
+  /** Applies one entry. Catches bugs and keeps the old value, or one entry would crash all replicas. */
   #asLog(table: string, key: string, change: () => void): void {
     assert(!this.isApplying, 'one entry at a time');
     this.isApplying = true;

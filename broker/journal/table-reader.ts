@@ -19,7 +19,7 @@ import { MessageReader } from '../storing/message-reader.ts';
 
 const RETRY_MS = 50;
 const RETRY_AFTER_BUG_MS = 5000;
-/** The work of reading a record, in items of a slice. */
+/** The cost of reading a record, in the units of work of a slice. */
 const RECORD_ITEMS = 2;
 const BYTES_PER_ITEM = 8192;
 
@@ -28,11 +28,11 @@ export interface ReadTable {
   readonly topics: readonly string[];
   isFollowing(): boolean;
   /**
-   * Empties the table, and returns where to read each topic; undefined if that is not known yet. A
-   * table without `begin` is kept in files, and moves the reader itself.
+   * Empties the table, and returns the offset at which to read each topic, or undefined if it is not
+   * known yet. A table without `begin` is loaded from files, and sets the reader's position itself.
    */
   begin?(): readonly number[] | undefined;
-  /** Returns the number of items that it has applied, or the work that is left of this record. */
+  /** Returns the units of work done, or a generator for the rest of this record's work. */
   apply(message: RecordView, properties: PropertyLookup): number | Slices;
   /** Called after each slice. */
   onRead?(): void;
@@ -40,7 +40,7 @@ export interface ReadTable {
 
 export interface ReaderParts extends Pick<Runtime, 'clock' | 'internalErrors' | 'log'> {
   readonly store: ReplicaStore;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
 }
 
@@ -60,7 +60,7 @@ export class TableReader {
   readonly #table: ReadTable;
   readonly #sources: readonly Source[];
   readonly #warning: SampledWarning;
-  /** The table relies on the log before this offset. */
+  /** The table's state is based on the log up to this offset. */
   logEnd = 0;
   #rest: Slices | undefined;
   #state: 'new' | 'loading' | 'loaded' = 'new';
@@ -82,7 +82,7 @@ export class TableReader {
     return this.#state !== 'new' && this.#rest === undefined;
   }
 
-  /** Whether the table was current at least once since it was emptied, or need not be. */
+  /** Whether the table has caught up at least once since it was emptied, or does not follow the log. */
   get isInstalled(): boolean {
     return this.#state === 'loaded' || !this.#table.isFollowing();
   }
@@ -97,7 +97,7 @@ export class TableReader {
     this.#rest = undefined;
   }
 
-  /** A master has changed the table itself, and has appended the records for that. */
+  /** Call it when a master has changed the table directly, and has appended the matching records. */
   noteAppended(): void {
     this.logEnd = this.#parts.store.appendedEnd;
   }
@@ -112,7 +112,7 @@ export class TableReader {
     this.#timer?.cancel();
   }
 
-  /** The table is emptied, and read again. */
+  /** Empties the table and reads it again. */
   restart(): void {
     if (this.#table.begin === undefined) return;
     this.#state = 'new';
@@ -148,7 +148,7 @@ export class TableReader {
     return this.#read(Number.POSITIVE_INFINITY) === 'done';
   }
 
-  /** There may be records to read. */
+  /** Schedules a read. Call it when there may be new records. */
   wake(delayMs = 0): void {
     const { clock } = this.#parts;
     if (this.#timer !== undefined || !this.#isRunning || !this.#table.isFollowing()) return;
@@ -162,12 +162,12 @@ export class TableReader {
   };
 
   /**
-   * All brokers of a group read a record, so a bug must not end them. Skipping it could lose a
-   * message. So the table is given up, with any half change in it, and read again later.
+   * Handles a bug in applying a record. A crash would hit all brokers of the group, and skipping the
+   * record could lose a message. So the possibly half-changed table is discarded, and read again later.
    */
   #giveUp(error: unknown): void {
     if (this.#table.begin === undefined) throw error;
-    // Only a failed change has a cause. A failed sync still ends the process.
+    // A `FatalError` with a cause comes from a failed change. One from a failed sync stays fatal.
     const bug = error instanceof FatalError ? (error.cause ?? error) : error;
     this.#parts.internalErrors.contain('a table in the log', bug, { topic: this.#table.topics[0] });
     this.#state = 'new';
@@ -209,7 +209,7 @@ export class TableReader {
     return true;
   }
 
-  /** Opens no topic that the store lacks. Restarts if the topic was deleted. */
+  /** The end offset of the source's queue. Creates no topic. Restarts if the topic was deleted. */
   #endOf(source: Source): number {
     const { store } = this.#parts;
     const { next, queue, topic } = source;

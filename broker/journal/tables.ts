@@ -24,7 +24,7 @@ export interface Table<V = unknown> {
   /** May be iterated over several turns, while the table changes. */
   keys(): Iterable<string>;
   entryOf(key: string): V | undefined;
-  /** Undefined removes the key. */
+  /** If `value` is undefined, the key is removed. */
   setEntry(key: string, value: V | undefined): void;
   /** Called after `setEntry`, with the log offset of the record that has the entry. */
   noteRecord?(key: string, logOffset: number): void;
@@ -49,7 +49,7 @@ export interface TableParts {
   readonly groupLocks: Rows['locks'] | undefined;
   /** The topics that this broker's own settings create. The master may not have them. */
   readonly ownTopics: readonly string[];
-  /** Port to all parts: removes the topic and what they keep for it, except for its queues. */
+  /** Removes the topic and what all parts keep for it, except for its queues. */
   readonly dropTopic: (name: string) => void;
 }
 
@@ -81,12 +81,12 @@ export function tablesOf(parts: TableParts) {
 }
 
 /**
- * The progress of timed messages is written with each delivery, and when that delivery's slot has
- * ended. The progress also moves with the clock, but such a change is written only once a minute.
+ * The progress of timed messages. It is written with each delivery, and again when the slot of that
+ * delivery has ended. The progress also moves with the clock, but that is written only once a minute.
  */
 function timersTable(timers: Timers) {
   const changes = new Changes();
-  /** The slot of the last delivery, until a later slot is written. */
+  /** The slot of the last delivery; reset when the progress past that slot has been written. */
   let deliveredMs = Number.POSITIVE_INFINITY;
   let written = { readMs: 0, queueOffset: 0 };
   timers.onDelivered = () => {

@@ -1,10 +1,10 @@
 /**
- * Appends what has changed in the tables to the journal, as the new value of each changed key. A
- * snapshot is the same for all keys. It is written over several turns, between other changes: each
- * value is read when it is appended, so the last record of a key is always right.
+ * Appends the changes of the tables to the journal, as the new value of each changed key. A snapshot
+ * appends the values of all keys. It is written over several turns, between other changes. Each value
+ * is read when it is appended, so the last record of a key is always right.
  *
  * A repair snapshot has only the tables, and is read only to repair a damaged file. Each log file gets
- * one, so that the retention leaves a snapshot. Large snapshots are written less often.
+ * one, so that a snapshot survives the retention. Large snapshots are written less often.
  */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
@@ -21,7 +21,7 @@ import type { Table, Tables } from './tables.ts';
 
 /** A record of this many entries is a few milliseconds of work, and about 100 KiB. */
 const ENTRIES_PER_TURN = 256;
-/** The queues of each topic must be opened. */
+/** Small, because the snapshot must open the queues of each topic. */
 const STORED_TOPICS_PER_TURN = 16;
 /** Half of what a replica accepts. `maxMessageSize` does not limit the broker's own messages. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
@@ -46,14 +46,14 @@ export type SnapshotSteps = Generator<'more', WrittenSnapshot | 'refused'>;
 
 export class Writer {
   readonly rows: Row[] = [];
-  /** The end of the last record with a new owner of a lock; 0 if that is safe. */
+  /** The log offset after the last record that grants a lock; 0 once that record is safe. */
   locksEnd = 0;
   clock: Pick<Clock, 'wallMs'>;
   readonly #parts: JournalParts;
   readonly #queueChanges: QueueChanges;
   readonly #topic: Topic;
   #appendedBytes = 0;
-  /** The log offsets of the last whole snapshot, and its size without the messages between. */
+  /** The log range of the last complete snapshot, and the size of its own records. */
   #snapshot = { start: 0, end: 0, bytes: 0 };
 
   constructor(parts: JournalParts, queueChanges: QueueChanges) {
@@ -82,7 +82,7 @@ export class Writer {
     const { start, end, bytes } = this.#snapshot;
     const lastFile = appendedEnd - (appendedEnd % fileBytes);
     if (2 * bytes <= fileBytes) return start < lastFile;
-    // Large snapshots take at most half of the log, or they would fill one file after another.
+    // Snapshots may take at most half of the log. Otherwise large ones would fill file after file.
     return end < lastFile && appendedEnd - end > bytes;
   }
 

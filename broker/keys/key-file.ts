@@ -1,7 +1,7 @@
 /**
  * The file of `encryptionKeyPath`: one key in each line, in base64. The first key encrypts, and all
- * keys decrypt. `none` stands for plain text, `lost ID` gives a key up, and `#` begins a comment. All
- * keys are in one file, so that a reader never sees half of a rotation.
+ * keys decrypt. `none` stands for plain text, `lost ID` declares a key lost, and `#` begins a comment.
+ * All keys are in one file, so that a reader never sees half of a rotation.
  */
 import { type Disk, DiskError, type Random } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -11,13 +11,15 @@ const FILE_BYTES_MAX = 16 * 1024;
 const GROUPS_SHOWN_MAX = 10;
 const KEY_LINE = /^[A-Za-z\d+/]{43}=$/;
 const DISABLED_KEY = /^\s*#\s*[A-Za-z\d+/]{43}=/;
-/** The result of appending a key with `>>` to a file without a final line break. */
+/** Matches a key that ended up in a comment, as after `>>` to a file without a final line break. */
 const KEY_IN_COMMENT = /^[^#]*#[^\n]*[A-Za-z\d+/]{43}=/;
 const LOST_LINE = new RegExp(`^lost (${KEY_ID})$`);
 const EXPECTED = `expected ${KEY_BYTES} bytes in base64, as from \`gantry keygen\`, or "${NO_KEY}"`;
 
 export class KeyFile {
-  /** Empty if there is no file. That equals a file with only `none`, as long as nothing is encrypted. */
+  /**
+   * Empty if there is no key file. While nothing is encrypted, that acts like a file with only `none`.
+   */
   readonly path: string;
   /** In the order of the file. */
   ids: readonly string[] = [NO_KEY];
@@ -27,14 +29,14 @@ export class KeyFile {
   readonly #known = new Map<string, Key>();
   #text: string | undefined;
 
-  /** Throws as `reload`. */
+  /** Throws the same errors as `reload`. */
   constructor(disk: Disk, path: string) {
     this.#disk = disk;
     this.path = path;
     if (path !== '') this.reload();
   }
 
-  /** Undefined if plain text is written. */
+  /** The key that encrypts new data; undefined if new data is not encrypted. */
   get current(): Key | undefined {
     return this.find(this.ids[0] ?? NO_KEY);
   }
@@ -43,7 +45,10 @@ export class KeyFile {
     return this.#known.get(id);
   }
 
-  /** The key to read a backup. Anybody can make a plain backup, so it needs `none`. Throws `StoreError`. */
+  /**
+   * The key for reading a backup. A plain backup, which anybody can forge, needs the line `none`.
+   * Throws `StoreError`.
+   */
   require(id: string, what: string): Key | undefined {
     const key = this.find(id);
     if (key !== undefined || this.ids.includes(id)) return key;
@@ -55,8 +60,9 @@ export class KeyFile {
   }
 
   /**
-   * Only the line `none` turns encryption off, not a forgotten option. `usedIds` are the keys that the
-   * data uses, and `groups` are the other broker groups that use one of these keys.
+   * Refuses to write plain text if encrypted data exists and the option was only forgotten. Only the
+   * line `none` turns encryption off. `usedIds` are the keys in use, and `groups` the other groups that
+   * use them.
    */
   findRefusal(usedIds: readonly string[], groups: readonly string[]): string | undefined {
     const id = this.path === '' ? usedIds.find((one) => one !== NO_KEY) : undefined;
@@ -67,7 +73,7 @@ export class KeyFile {
     return `${refusal}. Broker groups that encrypted when they last answered: ${names}. If one is gone for good, run \`gantry admin user forget-group\` with its name`;
   }
 
-  /** Throws `StoreError` for a refusal. */
+  /** The key for a new backup. Throws `StoreError` if `findRefusal` gives a reason. */
   chooseForBackup(usedIds: readonly string[], groups: readonly string[] = []): Key | undefined {
     const refusal = this.findRefusal(usedIds, groups);
     if (refusal === undefined) return this.current;
@@ -81,7 +87,7 @@ export class KeyFile {
       : `but ${this.path} has only ${this.ids.join(', ')}. Add that key to it`;
   }
 
-  /** Returns whether the file has changed. After a `StoreError`, which quotes no line, the keys stay. */
+  /** Returns whether the file has changed. A `StoreError` keeps the old keys, and quotes no line. */
   reload(): boolean {
     const text = this.#read();
     if (text === this.#text) return false;

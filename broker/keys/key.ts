@@ -38,12 +38,12 @@ export class Key {
     this.id = this.#derive('id', KEY_ID_LENGTH / 2).toString('hex');
   }
 
-  /** Creates the same key on another thread. A copy, which shares its memory with nothing else. */
+  /** A copy of the secret in its own memory, from which another thread can create the same key. */
   get secret(): Uint8Array {
     return Uint8Array.from(this.#secret);
   }
 
-  /** Hides a checksum of plain text, with which a reader could otherwise test guesses of that text. */
+  /** Keys a checksum of plain text. With the bare checksum, a reader could test guesses of the text. */
   hide(sum: string): string {
     return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');
   }
@@ -59,7 +59,7 @@ export class Key {
     return bytes;
   }
 
-  /** Undefined unless this key has made exactly these bytes for this place. */
+  /** Returns undefined unless `bytes` were encrypted with this key for `place`, and are unchanged. */
   *decrypt(place: string, bytes: Buffer): Steps<Buffer | undefined> {
     if (bytes.length < ADDED_BYTES) return undefined;
     const cipher = createDecipheriv(CIPHER, ...this.#keyAndNonce(bytes.subarray(0, SALT_BYTES)));

@@ -21,7 +21,7 @@ export function startServices<Name extends string>(services: Services<Name>): ()
   for (const service of order) service.start?.();
   return async () => {
     for (const service of order.toReversed()) {
-      // Nothing else may run between two synchronous stops.
+      // Await only real promises, because nothing else may run between two synchronous stops.
       const stopping = service.stop?.();
       if (stopping !== undefined) await stopping;
     }

@@ -11,7 +11,6 @@ export interface RoleService {
   stop(): void;
 }
 
-/** The id of the master; slaves have other ids. */
 const MASTER_ID = 0;
 
 export class BrokerRole {
@@ -22,7 +21,7 @@ export class BrokerRole {
   changes = 0;
   /** True for a moment after an election, while the group's address moves its clients. */
   isNew = false;
-  /** While its site may not be the primary, a slave serves no consumer. */
+  /** True while this broker's site may not be the primary. A slave then serves no consumer. */
   isStandby = false;
   readonly #masterServices: RoleService[] = [];
   readonly #slaveServices: RoleService[] = [];
@@ -41,24 +40,21 @@ export class BrokerRole {
   }
 
   /**
-   * Whether a reader must stay at `offset` although the queue begins later here. A slave may have
+   * Whether a reader must stay at `offset`, although this broker's queue begins later. A slave may have
    * removed files that its master still has, so only a master lets a reader skip messages.
    */
   leavesToMaster(queue: { readonly wholeFrom: number }, offset: number): boolean {
     return !this.isMaster && offset < queue.wholeFrom;
   }
 
-  /** Runs `service` while the broker runs as a master. */
   whileMaster(service: RoleService): void {
     this.#masterServices.push(service);
   }
 
-  /** Runs `service` while the broker runs as a slave. */
   whileSlave(service: RoleService): void {
     this.#slaveServices.push(service);
   }
 
-  /** Calls `run` after each change. */
   onChange(run: () => void): void {
     this.#listeners.push(run);
   }
@@ -91,7 +87,7 @@ export class BrokerRole {
   }
 }
 
-/** After this refusal, proxies and Gantry's clients look for new routes at once. */
+/** Refuses a request at a standby. Proxies and Gantry's clients then fetch new routes at once. */
 export function requirePrimarySite(role: Pick<BrokerRole, 'isMaster' | 'isStandby'>): void {
   if (!role.isStandby || role.isMaster) return;
   const remark = 'service not available now: this site is a standby, ask the primary';

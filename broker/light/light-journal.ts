@@ -19,7 +19,7 @@ import type { LightParts } from './parts.ts';
 /** Bounds the size of a record, which must fit into a file of the log. */
 const CHANGE_BYTES_MAX = 600;
 const CHANGES_PER_RECORD = 1024;
-/** Each commit searches the offsets of its queue. */
+/** Limited because each commit searches the offsets of its queue linearly. */
 const GROUPS_PER_QUEUE_MAX = 1024;
 
 export class LightJournal implements LogTable {
@@ -76,14 +76,15 @@ export class LightJournal implements LogTable {
     if (role.isMaster && end > 0) this.#add(name, group, Math.min(offset, end));
   }
 
-  /** For a master, and an offset within the queue. It needs no lookup. */
+  /** A faster `commit` without a lookup. Only for a master, and for an offset within the queue. */
   commitConfirmed(queue: LightQueue, group: string, offset: number): void {
     this.#add(queue.name, group, Math.min(offset, queue.maxOffset));
   }
 
   /**
-   * Appends an empty record at the end of the turn. A replica of a version without light queues then
-   * has the journal's queue, which tells a later version to search the log for them.
+   * Appends an empty record at the end of the turn, so that the journal's queue exists even on a
+   * replica too old to know light queues. After an upgrade, that queue tells it to search the log for
+   * light queues.
    */
   mark(): void {
     this.#mustMark = true;
@@ -117,7 +118,7 @@ export class LightJournal implements LogTable {
     return isStored ? 'all' : 'refused';
   }
 
-  /** This broker is no longer the master. */
+  /** Drops the unsaved changes. Call it when this broker is no longer the master. */
   giveUp(): void {
     this.#unsaved.clear();
     this.#mustMark = false;
@@ -134,7 +135,7 @@ export class LightJournal implements LogTable {
     this.#parts.schedule();
   }
 
-  /** What the store refuses stays unsaved. */
+  /** Commits that the store refuses stay in `#unsaved`. */
   #appendCommits(): boolean {
     const { light } = this.#parts.store;
     const commits = [...this.#unsaved.values()].flatMap((ofGroup) =>

@@ -1,9 +1,10 @@
 /**
- * The offsets of the groups that pull light queues. A master writes them to the log. The log of a slave
- * is a copy, so a configured slave keeps them with its other progress until its master takes them.
+ * The offsets of the groups that pull light queues. A master writes them to the log. A slave cannot
+ * write to its log, so a configured slave keeps them with its other progress until its master takes
+ * them.
  *
- * A reset that its group has not been told yet is an entry among the offsets of ordinary topics. So it
- * is saved and replicated as theirs are.
+ * A reset that the group has not been told yet is stored in the offset table of ordinary topics. So it
+ * is saved and replicated like those offsets.
  */
 import type { SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { halvesOf, isLightName } from '../../protocol/mod.ts';
@@ -31,7 +32,7 @@ export class LightOffsets {
     this.#journal = journal;
   }
 
-  /** A topic may have such a name from the time before `enableLmq`. */
+  /** Whether `name` is a light queue. An ordinary topic from before `enableLmq` may have such a name. */
   isQueue(name: string): boolean {
     return isLightName(name) && this.#parts.topics.find(name) === undefined;
   }
@@ -40,7 +41,7 @@ export class LightOffsets {
     return this.atSlave?.find(`${queue.name}@${group}`, 0) ?? this.#journal.offsetOf(queue, group);
   }
 
-  /** For `LostOffsets`. */
+  /** Describes the light queue in the form that `LostOffsets` needs. */
   placeOf(name: string, group: string): GroupQueue {
     const { lostOffsets, store } = this.#parts;
     const queue = lostOffsets.isWatching ? store.light.find(name) : undefined;
@@ -52,7 +53,7 @@ export class LightOffsets {
     if (this.atSlave === undefined) this.#journal.requireWritable();
   }
 
-  /** Returns false if a reset is pending, which the consumer does not know yet. */
+  /** Returns false, without a commit, if the consumer has not learned of a reset yet. */
   commit(name: string, group: string, offset: number): boolean {
     const { offsets, store } = this.#parts;
     if (offsets.findReset(name, group, 0) !== undefined) return false;
@@ -64,14 +65,14 @@ export class LightOffsets {
       key: `${name}@${group}`,
       queueId: 0,
       offset: Math.min(offset, queue.maxOffset),
-      // The offsets of a master that runs RocketMQ are in the table.
+      // If the master runs RocketMQ, its offsets are in the ordinary table.
       masterOffset: queue.offsetOf(group) ?? offsets.find(name, group, 0),
       lastStoreMs: queue.lastStoreMs,
     });
     return true;
   }
 
-  /** For a master. A reset, a step back or a deletion here wins over the commit of a slave. */
+  /** Takes a slave's commit, unless this master has reset, lowered or deleted the offset meanwhile. */
   takeFromSlave({ key, lastStoreMs = 0, masterOffset, offset }: SlaveCommit): void {
     const { store } = this.#parts;
     const [name, group] = halvesOf(key);
@@ -79,12 +80,12 @@ export class LightOffsets {
     if (queue === undefined || offset < 0 || offset > queue.maxOffset) return;
     const present = this.#journal.offsetOf(queue, group);
     if (!mayFollow(present, masterOffset, offset) || !this.#journal.hasRoom(queue, group)) return;
-    // A newer message means that the queue was deleted, and has begun again.
+    // If the message here is newer than the slave's, the queue was deleted and created again.
     if ((store.lightStoreTimeOf(queue, offset - 1) ?? 0) > lastStoreMs) return;
     this.commit(name, group, offset);
   }
 
-  /** Resolves when the reset is safe. Beyond `RESETS_MAX`, the group of the oldest reset is not told. */
+  /** Resolves when the reset is safe. Above `RESETS_MAX`, the oldest pending reset is dropped. */
   noteReset(name: string, group: string, offset: number): Promise<void> {
     const { offsets, whenOffsetsSafe } = this.#parts;
     if ((offsets.pendingResets?.size ?? 0) >= RESETS_MAX) {
@@ -113,7 +114,7 @@ export class LightOffsets {
   }
 }
 
-/** Whether the master's offset is still `before`, or on its way from there to `offset`. */
+/** Whether the master's offset is still `before`, or between `before` and `offset`. */
 function mayFollow(present: number | undefined, before: number | undefined, offset: number) {
   if (present === before) return true;
   return present !== undefined && present > (before ?? 0) && present < offset;

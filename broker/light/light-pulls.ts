@@ -236,7 +236,7 @@ export class LightPulls {
     }
     quotas.count(permit.topic, userName, records.length, bytes);
     this.#noteAnswer(request, name, nextBeginOffset);
-    // A series for each light queue would be too many.
+    // Count all light queues under one name, because a metric series for each would be too many.
     const counted = isLightName(header.topic) ? '%LMQ%' : header.topic;
     const group = isLightName(header.consumerGroup) ? '%LMQ%' : header.consumerGroup;
     delivered.pulled(counted, group, { messages: records.length, bytes });
@@ -274,7 +274,7 @@ export class LightPulls {
     { maxOffset, minOffset }: Ends,
   ): [PullStatus, number] | undefined {
     const { role, store } = this.#parts;
-    // The consumer may have got these messages from a former master. A slave may lack them.
+    // The consumer stays at its offset: it may have read ahead at a former master, or this slave lags.
     const mayCome = offset > maxOffset && offset <= store.light.nextOffset(name);
     const isOutside = offset < minOffset || offset > maxOffset;
     if (mayCome || (isOutside && !role.isMaster)) return ['OFFSET_FOUND_NULL', offset];

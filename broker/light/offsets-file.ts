@@ -1,6 +1,7 @@
 /**
- * With `enableLmq`, RocketMQ keeps the offsets of all groups in `lmqConsumerOffset.json`. A start takes
- * them over and removes the file; a stop writes it together with RocketMQ's files of light queues.
+ * With `enableLmq`, RocketMQ keeps the offsets of all groups in `lmqConsumerOffset.json`. A starting
+ * broker imports them and removes the file. A stopping broker writes it with RocketMQ's light queue
+ * files.
  */
 import { type LightOffsetsFile, lightOffsetsFile } from '../../protocol/bodies/mod.ts';
 import { Failure, halvesOf, isLightName } from '../../protocol/mod.ts';
@@ -53,7 +54,7 @@ export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
   };
 }
 
-/** Undefined if our own stop wrote the file, even if it is damaged: other files have all its offsets. */
+/** Undefined if Gantry wrote the file, even if it is damaged. Other files then have all its offsets. */
 function readFirst(
   { runtime }: OffsetsFileParts,
   versions: readonly string[],
@@ -74,7 +75,7 @@ function readFirst(
   );
 }
 
-/** Unless RocketMQ was the last to use the file, this only adds the offsets that are missing. */
+/** Imports the offsets. They replace existing ones only if RocketMQ was the last to use the store. */
 function takeOver({ config, offsets, store }: OffsetsFileParts, file: LightOffsetsFile): void {
   const isCurrent = config.enableLmq && !store.facts().wasOurs;
   const ofLightGroups = Array.from(

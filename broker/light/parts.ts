@@ -33,11 +33,11 @@ export interface LightParts extends TieredParts {
   readonly heldMemory: HeldMemory;
   readonly delivered: DeliveryCounts;
   readonly logTables: LogTables;
-  /** Port to the metadata: resolves when the changes of `offsets` are safe. */
+  /** Resolves when the changes of `offsets` are safe. */
   readonly whenOffsetsSafe: () => Promise<void>;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
 }
 
-/** A name really needs about a fifth of this. */
+/** One name is allowed per this many bytes of memory. A name needs about a fifth of that. */
 export const MEMORY_PER_NAME = 512;

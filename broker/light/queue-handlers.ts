@@ -31,9 +31,9 @@ export interface QueueHandlerParts {
   readonly journal: LightJournal;
   readonly lightOffsets: LightOffsets;
   readonly pulls: LightPulls;
-  /** Port to lite consumers: returns false if the group does not consume lite topics. */
+  /** Tells lite consumers of a new offset. Returns false if the group does not consume lite topics. */
   readonly restartLite: (name: string, group: string) => boolean;
-  /** Removes the queue, and what consumers have of it. Returns false if the store refuses. */
+  /** Removes the queue and the consumers' state for it. Returns false if the store refuses. */
   readonly remove: (name: string) => boolean;
 }
 
@@ -57,7 +57,7 @@ export function withQueueHandlers(
     const choose = (request: Naming): unknown => {
       const name = findName(light.parts, request);
       if (name === undefined) return other(request);
-      // Otherwise `name@group` could be the key of another queue and group.
+      // Check a group name with `@`, because `name@group` could be the key of another queue and group.
       const { consumerGroup = '' } = request.header;
       if (consumerGroup.includes('@')) requireReaderName(consumerGroup);
       return handler(request as never, name);
@@ -94,7 +94,7 @@ function consumerHandlers({ journal, lightOffsets, parts, pulls }: QueueHandlerP
       const queue = header.queueId === 0 ? store.light.find(name) : undefined;
       const offset = (queue && lightOffsets.find(queue, group)) ?? offsets.find(name, group, 0);
       if (offset !== undefined) return { header: { offset } };
-      // The group's commit may have expired, so its client must not start at the end.
+      // Start at the oldest message, not at the end, because the group's commit may have expired.
       if (setZeroIfNotFound !== false) return { header: { offset: queue?.servedFrom ?? 0 } };
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },

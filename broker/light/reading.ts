@@ -10,21 +10,21 @@ import type { LightEntry, LightQueue } from '../../store/mod.ts';
 import type { LightParts } from './parts.ts';
 import { type TieredPart, tierOf } from './tiered.ts';
 
-/** A filter examines this many messages for one answer. */
+/** Maximum number of messages that a filter examines for one answer. */
 const EXAMINED_MAX = 256;
 
 export interface LightQuery {
   readonly offset: number;
   readonly messagesMax: number;
   readonly bytesMax: number;
-  /** If false, one message is read however large it is. */
+  /** If false, the first message is returned even if it exceeds the size limit. */
   readonly mayBeEmpty?: boolean;
   /** A lite topic has the retention time of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
   /** Like `matches`, for a message that is not in the log. */
   readonly matchesRecord?: ((record: Buffer) => boolean) | undefined;
-  /** Supplied by a filter by properties. */
+  /** Lets a filter on properties end the read early. */
   readonly endsRead?: (() => boolean) | undefined;
 }
 
@@ -33,7 +33,7 @@ export interface LightMessages {
   /** The offsets in the light queue. */
   readonly offsets: number[];
   readonly bytes: number;
-  /** Lies after the messages that do not match, have expired or are lost. */
+  /** The offset to read next. It is past the messages that did not match, have expired or are lost. */
   readonly nextOffset: number;
 }
 
@@ -79,7 +79,7 @@ export function readMessages(
   return { records, offsets, bytes, nextOffset };
 }
 
-/** Without `part`, the messages are being loaded, and the reader stays at its offset. */
+/** If `part` is undefined, the messages are still loading, and the reader stays at its offset. */
 function selectTiered(part: TieredPart | undefined, query: LightQuery): LightMessages {
   const records: Buffer[] = [];
   const offsets: number[] = [];
@@ -98,7 +98,7 @@ function selectTiered(part: TieredPart | undefined, query: LightQuery): LightMes
   return { records, offsets, bytes, nextOffset: part?.end ?? nextOffset };
 }
 
-/** Consumers take the offset of a message from its properties. */
+/** Writes the light queue offset into the message's properties, where consumers look for it. */
 function withOffset(record: Buffer, name: string, offset: number): Buffer {
   const message = decodeRecord(record);
   const list = new PropertyList().read(message.properties);

@@ -1,4 +1,6 @@
-/** Checks the light queues that a client's message names. The store gives it its offsets there. */
+/**
+ * Checks the light queues that a client's message names. The store assigns the offsets in those queues.
+ */
 import {
   DELAY_PROPERTIES,
   Failure,
@@ -17,7 +19,7 @@ import { type LightParts, MEMORY_PER_NAME } from './parts.ts';
 /** Bounds the work and the memory for one message. */
 const QUEUES_PER_MESSAGE_MAX = 1024;
 const OFFSET_BYTES_MAX = 16;
-/** For the other properties that a broker adds. */
+/** Room for the other properties that a broker adds. */
 const ADDED_BYTES_MAX = 1024;
 /** With one of these properties, a message may wait in another topic first. */
 const WAITING = [PROPERTY.TRANSACTION, ...DELAY_PROPERTIES];
@@ -41,15 +43,15 @@ export function routeToLightQueues(
   requireRoom(parts, names);
   if (liteTopic !== undefined) properties.set(PROPERTY.INNER_MULTI_DISPATCH, names[0] as string);
   if (WAITING.some((name) => properties.has(name))) {
-    // RocketMQ would put a half message with an offset into the queue. A version without light queues
-    // would deliver a delayed one with that offset, which is out of date by then.
+    // Remove the offsets. If they stayed, RocketMQ would put a half message into the light queue, and a
+    // version without light queues would deliver a delayed message with an outdated offset.
     properties.delete(PROPERTY.INNER_MULTI_QUEUE_OFFSET);
   } else if (liteTopic !== undefined) {
-    // The store checks the offset. If it is right, the store need not encode the message twice.
+    // Predict the offset. The store checks it, and encodes the message again only if it is wrong.
     const offset = parts.lightQueues.nextOffset(names[0] as string);
     properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, String(offset));
   }
-  // A message that waits gets its offsets later, when it cannot be refused any more.
+  // Check the size now: a waiting message gets its offsets on delivery, when it cannot be refused.
   const bytes = properties.bytes().length + ADDED_BYTES_MAX + OFFSET_BYTES_MAX * names.length;
   if (bytes <= PROPERTIES_BYTES_MAX) return;
   throw new Failure(
@@ -58,7 +60,7 @@ export function routeToLightQueues(
   );
 }
 
-/** Without `enableLmq`, the property that names light queues has no meaning. */
+/** Whether the message asks for light queues. Their list is ignored unless `enableLmq` is set. */
 export function asksForLightQueues(
   { config }: Pick<RoutingParts, 'config'>,
   properties: PropertyLookup,

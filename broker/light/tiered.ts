@@ -8,7 +8,7 @@ export interface TieredPart {
   readonly records: readonly { readonly offset: number; readonly record: Buffer }[];
 }
 
-/** Port to `tier/light-reads.ts`. */
+/** Implemented by `tier/light-reads.ts`. */
 export interface LightTier {
   find(queue: LightQueue, offset: number): TieredPart | undefined;
   loads(queue: LightQueue, offset: number, done: () => void): boolean;
@@ -29,7 +29,7 @@ export function tierOf(
   return queue.isOnlyInTier(offset) ? tiering.light : undefined;
 }
 
-/** Like `loads` of the store's light queues, and also from the tier. */
+/** Like `loads` of the store's light queues, but also loads messages from tiered storage. */
 export function loadsMessages(
   parts: TieredParts,
   reads: readonly LightRead[],

@@ -1,11 +1,11 @@
 /**
- * A master's pass over all light queues. It removes the lite topics that are idle for too long, have no
- * message left, or have no parent. Other light queues stay for ever. When their messages have expired,
- * the pass writes their next offset to the log again, because an empty replica learns of them only
- * there.
+ * A master's periodic pass over all light queues. It removes the lite topics that are idle for too
+ * long, have no message left, or have no parent. Other light queues are never removed. When all their
+ * messages have expired, the pass writes their next offset to the log again, so that a new replica
+ * learns of them.
  *
- * With tiered storage, the pass does the same for lite topics, and for the offsets of groups that still
- * read from the tier.
+ * With tiered storage, the pass also writes the next offset of lite topics again, and the offsets of
+ * groups that still read from the tier.
  */
 import { isLiteQueue, splitLiteQueue } from '../../protocol/mod.ts';
 import { DiskError, endOfTurn, SlicedJob, type Slices } from '../../runtime/mod.ts';
@@ -25,7 +25,7 @@ export class Upkeep {
   #startMs = 0;
   /** When the last pass began, and the start of the log then. */
   #last: { readonly ms: number; readonly logStart: number } | undefined;
-  /** While the log begins here, it has the next offset of each queue that is no lite topic. */
+  /** While the log starts at this offset, it has the next offset of every queue except lite topics. */
   #completeFrom = 0;
 
   constructor(
@@ -39,7 +39,7 @@ export class Upkeep {
     this.#job = new SlicedJob(parts.clock);
   }
 
-  /** This broker has become the master. */
+  /** Call it when this broker has become the master. */
   start(): void {
     this.#startMs = this.#parts.clock.monotonicMs();
     this.#last = undefined;
@@ -67,7 +67,7 @@ export class Upkeep {
     this.#job.start(this.#pass());
   }
 
-  /** Call it before a replica copies the log: only its end tells the replica of an expired queue. */
+  /** Writes the next offset of expired queues to the log. Call it before a replica copies the log. */
   async appendMissingEnds(): Promise<void> {
     const { clock, store } = this.#parts;
     const { minOffset } = store;
@@ -119,7 +119,7 @@ export class Upkeep {
     return this.#parts.store.light.nextOffset(name) === maxOffset;
   }
 
-  /** A group without an offset would read the tiered messages again. */
+  /** Rewrites the groups' offsets before they expire, or the groups would reread the tiered messages. */
   #commitAgain(queue: LightQueue): void {
     if (this.#parts.tiering.light === undefined || !queue.hasMessages) return;
     for (const [group] of queue.listOffsets()) {

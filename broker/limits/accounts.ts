@@ -11,7 +11,7 @@ import {
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Users } from '../users/users.ts';
 
-/** Clients repeat a request after `FlowControl`, so it is for limits where waiting may help. */
+/** The refusal for each limit. Clients retry after `FlowControl`, so it is used if waiting helps. */
 const REFUSALS: Readonly<Record<TenantLimit, readonly [FailureName, unit: string]>> = {
   topics: ['NoPermission', 'topics'],
   queues: ['NoPermission', 'queues'],
@@ -33,14 +33,14 @@ export class Use {
   readonly tenant: string;
   readonly limit: TenantLimit;
   max = Infinity;
-  /** On this broker: the result of the last count, and what was taken since. */
+  /** The use on this broker: the result of the last count, and what was added since. */
   counted = 0;
   added = 0;
-  /** What other brokers have reported, if the limit is for their sum. */
+  /** The use that other brokers have reported, if the limit applies to the sum of all brokers. */
   elsewhere = 0;
   /** Only for bytes: what the delivery of waiting messages will add on this broker. */
   reserved = 0;
-  /** Only for a rate: this broker's share of the rate, and what is left of the share. See `rates.ts`. */
+  /** Only for a rate: this broker's share of the rate, and the remaining credit. See `rates.ts`. */
   share = Infinity;
   credit = Infinity;
   grownMs = 0;
@@ -56,19 +56,19 @@ export class Use {
   }
 }
 
-/** What a tenant holds of this broker's disks, whoever owns the topics. */
+/** How much of this broker's disks a tenant uses, including in topics of other tenants. */
 export class DiskUse {
   readonly tenant: string;
   weight = 1;
-  /** The result of the last count, and what was taken since. */
+  /** The result of the last count, and what was added since. */
   counted = 0;
   added = 0;
   /** The parts of `counted` in journals, and in queues and index. */
   journals = 0;
   entries = 0;
-  /** The tenant's bytes in the journals when it last had room. */
+  /** The value of `journals` when the tenant was last not far above its share. */
   journalsBefore = Infinity;
-  /** While the tenant is slowed: when its last request is served. */
+  /** While the tenant is slowed: the time at which its latest request will be served. */
   servedMs = 0;
 
   constructor(tenant: string) {
@@ -100,7 +100,7 @@ export class Accounts {
   #lastRefusal: Failure | undefined;
   /** Like `Use.reserved`, for all topics. */
   reservedBytes = 0;
-  /** Light queues that count already, because waiting messages will create them. */
+  /** Light queues that do not exist yet, but count because waiting messages will create them. */
   reservedQueues: ReadonlySet<string> = new Set();
 
   constructor(parts: AccountParts) {
@@ -113,7 +113,7 @@ export class Accounts {
     return this.#all;
   }
 
-  /** Changes when names may have other owners. 0 without tenants. */
+  /** A number that changes whenever a name may have a new owner; 0 if there are no tenants. */
   get ownership(): number {
     return this.all.size === 0 ? 0 : this.#ownership;
   }
@@ -123,7 +123,7 @@ export class Accounts {
     return tenant && this.all.get(tenant.name);
   }
 
-  /** Like `findOwner`, and creates no string for a topic that it has seen. */
+  /** Like `findOwner`, but cached for each topic object, so that it allocates no string. */
   findOfTopic(topic: { readonly name: string }): Account | undefined {
     if (this.all.size === 0) return undefined;
     let account = this.#byTopic.get(topic);
@@ -158,7 +158,7 @@ export class Accounts {
     return disk;
   }
 
-  /** For a request about a group or its retries. A proxy makes some of them in its own name. */
+  /** The tenant of a consumer's request: by its user, or by `name` if a proxy sent it as itself. */
   findOfConsumer(userName: string, name: string): Account | undefined {
     return this.#parts.users.stored.has(userName)
       ? this.findOfUser(userName)
@@ -169,7 +169,7 @@ export class Accounts {
     return new Set(Array.from(this.#parts.users.stored.values(), ({ tenant }) => tenant));
   }
 
-  /** The tenant that sent a message to another's topic. A retry only inherits that property. */
+  /** The tenant that sent a message to another tenant's topic. Undefined for a retry of the message. */
   findSender(topic: string, properties: PropertyLookup): Account | undefined {
     const tenant = properties.get(PROPERTY.SENDER_TENANT);
     return tenant === undefined || isDerivedTopic(topic) ? undefined : this.all.get(tenant);
@@ -198,7 +198,7 @@ export class Accounts {
     const [name, unit] = REFUSALS[use.limit];
     this.noteRefusal(use, used);
     const text = `Cannot ${what}: tenant ${use.tenant} uses ${used} ${unit}, and its limit ${use.limit} is ${use.max}${more}`;
-    // Creating an error takes microseconds, and a flood of requests gets the same error many times.
+    // Reuse the last error. Creating one takes microseconds, which matters in a flood of requests.
     if (this.#lastRefusal?.message !== text) this.#lastRefusal = new Failure(name, text);
     throw this.#lastRefusal;
   }

@@ -1,10 +1,10 @@
 /**
- * The topics and groups of tenants on all broker groups. A key is a kind and a name, such as `queues
- * shop%orders`. A key counts once, with the highest amount that any broker group has for it. So a
- * further broker group can always get what another broker group has.
+ * Counts the topics and groups of tenants across all broker groups. A key is a kind and a name, such as
+ * `queues shop%orders`. Each key counts once, with the highest amount that any broker group has for it.
+ * So a topic or group that exists in one broker group can always be created in another.
  *
- * Other brokers read a list of the keys that have changed here. When that list is twice as long as the
- * table, the list begins again.
+ * Other brokers read a list of the keys that have changed on this broker. When that list is twice as
+ * long as the table, it is started again.
  */
 import type { NameChanges } from '../../protocol/bodies/mod.ts';
 import type { Accounts, Use } from './accounts.ts';
@@ -19,7 +19,7 @@ type Amounts = Map<string, number>;
 export class ClusterNames {
   readonly #accounts: Accounts;
   readonly #own: Amounts = new Map();
-  /** `unconfirmed`: the keys from before the list of that group began again. */
+  /** By broker group. `unconfirmed` has the keys not seen since that group started its list again. */
   readonly #others = new Map<string, { amounts: Amounts; unconfirmed: Set<string> }>();
   #changed: string[] = [];
   /** The position of the first key in `#changed`. */

@@ -1,4 +1,4 @@
-/** A count in the background. It yields how many items it has visited, or a read that it waits for. */
+/** A background count. Each step yields the number of items visited, or a disk read to wait for. */
 export type Counting<T = void> = Generator<number | ((done: () => void) => boolean), T>;
 
 /** An item takes about a microsecond. */

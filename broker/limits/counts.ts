@@ -1,6 +1,6 @@
 /**
- * Counts what tenants have in the store, again and again, on masters and slaves. So no way to add or
- * remove a message has to report it.
+ * Recounts periodically what tenants have in the store, on masters and slaves. So the code that adds or
+ * removes a message need not report it.
  */
 import type { TenantLimit } from '../../protocol/bodies/mod.ts';
 import { continueSoon, DiskError, type Runtime, type Timer } from '../../runtime/mod.ts';
@@ -60,7 +60,7 @@ export class StoreCounts {
     for (const timer of this.#timers.values()) timer.cancel();
   }
 
-  /** One turn of a count that has visited `before` items. */
+  /** Runs one turn of a count. `before` is the number of items that earlier turns have visited. */
   #run(row: Row, counting: Counting, before: number): void {
     const { clock, internalErrors } = this.#parts.runtime;
     if (this.#isStopped) return;
@@ -118,7 +118,7 @@ export class StoreCounts {
     disk.checkJournals(isWhole);
   }
 
-  /** In one step, so that no request finds a tenant empty after a start. */
+  /** Loads the saved sums in one step, so that after a restart no request sees a tenant's use as 0. */
   #useSavedBytes(): void {
     const sums: Sums = new Map();
     this.#bytes.load();
@@ -146,7 +146,7 @@ export class StoreCounts {
     }
   }
 
-  /** Returns the step that applies the result. What is reserved meanwhile stays. */
+  /** Returns a function that applies the result. Reservations made during the count are kept. */
   *#countReserved(sums: Sums): Counting<() => void> {
     const { accounts } = this.#parts;
     const changes = new Map(

@@ -1,24 +1,24 @@
 /**
- * Decides who is refused first when the disk fills up (ADR 62): a tenant may hold a multiple of the
- * room that is still free, and always a small minimum.
+ * Decides which tenant is refused first when the disk fills up (ADR 62). A tenant may use a multiple of
+ * the space that is still free, and always a small minimum.
  *
- * The figures are estimates. No message depends on them: while there are shares, the store removes
- * nothing that has not expired.
+ * The figures are estimates. An error cannot lose a message, because while disk shares are on, the
+ * store removes only expired messages.
  */
 import { Failure, type PropertyLookup } from '../../protocol/mod.ts';
 import { type Clock, type DiskSpace, sleep } from '../../runtime/mod.ts';
 import type { LogStore, RetentionStore } from '../../store/mod.ts';
 import type { Account, Accounts, DiskUse } from './accounts.ts';
 
-/** For each unit of a tenant's weight. */
+/** A tenant may use this many times the free space, multiplied by its weight. */
 const TIMES_FREE_ROOM = 4;
-/** The part of the disk that tenants divide by weight as their minimum. */
+/** The fraction of the disk that is divided among tenants by weight, as their guaranteed minimum. */
 const MINIMUMS = 0.0125;
-/** Copies of accepted messages may go above a limit or share, so that consumers can finish them. */
+/** Retries may use this many times a limit or share, so that consumers can finish accepted messages. */
 export const RETRIES_FACTOR = 2;
-/** The part of the disk that a tenant far above its share may add to the journals at full speed. */
+/** The fraction of the disk that a tenant far above its share may add to journals before slowing. */
 const JOURNALS = 0.01;
-/** Beyond that part, the time between its requests. No request waits until its client gives up. */
+/** A slowed tenant gets one request each `stepMs`. `waitMsMax` is below the timeout of clients. */
 const SLOWED = { stepMs: 10, waitMsMax: 1000 };
 /** Bytes that were not measured yet may need as much again for queues, index and compacted files. */
 const UNMEASURED_FACTOR = 2;
@@ -49,7 +49,9 @@ export class DiskShares {
     this.#withUsers = undefined;
   }
 
-  /** Call it after each count. Unless the count `isWhole`, it may have found old records. */
+  /**
+   * Decides which tenants are slowed. Call it after each count. Only a whole count shows real growth.
+   */
   checkJournals(isWhole: boolean): void {
     const { accounts } = this.#parts;
     this.slowed.clear();
@@ -71,7 +73,7 @@ export class DiskShares {
     return sleep(clock, use.servedMs - nowMs);
   }
 
-  /** `payer` may have `factor` times its share. */
+  /** Whether `payer` uses less than `factor` times its share. */
   hasRoom(payer: Account | undefined, factor: number): boolean {
     if (payer === undefined || !this.#parts.config.diskSharesEnable) return true;
     const use = this.#parts.accounts.diskOf(payer);
@@ -96,12 +98,14 @@ export class DiskShares {
     );
   }
 
-  /** The size counts until the next count has found the record. */
+  /** Adds a record's size to the use of `payer`, until the next count includes the record. */
   add(payer: Account | undefined, size: number): void {
     if (payer !== undefined) this.#parts.accounts.diskOf(payer).added += size;
   }
 
-  /** Whether the broker must put off the retries that it makes by itself for this group. */
+  /**
+   * Whether the broker must postpone its own retries for this group, as its tenant uses too much disk.
+   */
   holdsRetries(group: string): boolean {
     return this.#isFarAbove(this.#parts.accounts.findOwner(group));
   }
@@ -110,7 +114,7 @@ export class DiskShares {
     this.add(this.#parts.accounts.findOwner(group), size);
   }
 
-  /** Takes the room for another copy of a half message, if there is any. */
+  /** Charges the copy of a half message that a transaction check stores. False if there is no room. */
   takeCheck(half: PropertyLookup, size: number): boolean {
     const payer = this.#parts.accounts.findPayerOfWaiting(half);
     if (this.#isFarAbove(payer)) return false;

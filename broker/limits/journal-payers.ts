@@ -8,7 +8,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { Account, Accounts } from './accounts.ts';
 
-/** An entry of a record, and the topic or group that it is about, or else its tenant. */
+/** An entry of a record, with the topic or group that it is about, or with its tenant. */
 type Item = readonly [entry: unknown, name: string | undefined, tenant?: string | undefined];
 type Entry = {
   readonly key: string;
@@ -18,7 +18,7 @@ type Entry = {
 const byKey = (entry: Entry): Item => [entry, entry.key];
 const byGroup = (entry: Entry): Item => [entry, halvesOf(entry.key)[1]];
 
-/** The other tables count for nobody. */
+/** How to find the tenant of an entry, for each table. Other tables are charged to no tenant. */
 const TABLES = new Map<string, (entry: never) => Item>([
   ['deletedTopics', (name: string) => [name, name]],
   ['topics', byKey],
@@ -60,11 +60,11 @@ export function divideRecord(accounts: Accounts, record: Buffer): [Account | und
   return sizes.map((size, index) => [payers[index], Math.round(size * factor)]);
 }
 
-/** The codecs are too slow for this. A body of another form, such as a damaged one, has no items. */
+/** Uses `JSON.parse`, because the codecs are too slow. A damaged or unknown body has no items. */
 function itemsIn(record: Buffer): Item[] {
   try {
     const { body, flag, topic } = decodeRecord(record);
-    // A flag marks a snapshot, which no tenant has asked for.
+    // A flag marks a snapshot, which is charged to no tenant.
     if (flag !== 0) return [];
     return (JOURNALS.get(topic) ?? itemsOfNote)(JSON.parse(body.toString()) as never);
   } catch {

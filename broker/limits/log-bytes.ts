@@ -1,9 +1,10 @@
 /**
- * The unexpired bytes of each tenant in the log. They are read from the records alone, in the
- * background, so all brokers of a group agree, and deleting a topic changes nothing.
+ * Counts the unexpired bytes of each tenant in the log. The count runs in the background and uses only
+ * the records, so all brokers of a group agree, and deleting a topic changes nothing.
  *
- * The sums are saved, without a sync. If they are missing or do not fit, or if messages have got
- * another owner, the log is read again. Bound: for each tenant, one sum for each file and each period.
+ * The sums are saved, without a sync. The log is read again if the saved sums are missing or do not
+ * match it, or if messages have a new owner. Bound: for each tenant, one sum for each file and each
+ * period.
  */
 import { ownsName } from '../../access/mod.ts';
 import { fullCrc } from '../../protocol/mod.ts';
@@ -13,13 +14,15 @@ import type { Prefixes } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { type Bytes, bytesOf, type PayerParts, Payers, type Sums } from './payers.ts';
 
-/** The limit for one count, so that new records are counted too and the disk has time for clients. */
+/**
+ * Most old bytes that one count reads, so that it reaches new records and leaves the disk to clients.
+ */
 const OLD_BYTES_MAX = 64 * 1024 * 1024;
 const CRC_BYTES = 4;
 const VERSION = 2;
-/** Bytes stop counting together, in 64 periods of the retention time. */
+/** The retention time is divided into 64 periods. The bytes of one period expire together. */
 const PERIOD = { msPerHour: 3_600_000 / 64, minMs: 1000 };
-/** While no file becomes complete, the sums are saved after this many counts. */
+/** The sums are saved when a log file is complete, and otherwise after this many counts. */
 const COUNTS_A_SAVE = 10;
 
 export interface LogBytesParts extends PayerParts {
@@ -31,14 +34,14 @@ export interface LogBytesParts extends PayerParts {
   readonly store: QueueStore & RetentionStore;
 }
 
-/** By the time at which a period ends. */
+/** The sums of each period, by the period's end time. */
 type Periods = Map<number, Sums>;
 
 interface FileCount {
   /** The log offset up to which `sums` includes the file's records. */
   next: number;
   readonly sums: Periods;
-  /** While the file is read again: the last result. */
+  /** The previous sums, which are used while the file is read again. */
   former?: Periods | undefined;
 }
 
@@ -46,7 +49,9 @@ interface Saved {
   readonly prefixes: Prefixes;
   readonly version: number;
   readonly files: readonly [start: number, isComplete: boolean, [number, [string, Bytes][]][]][];
-  /** A record after the complete files. Another program may have cut or replaced the log. */
+  /**
+   * Identifies a record after the complete files, to detect that another program has changed the log.
+   */
   readonly proof: readonly [offset: number, crc: number];
 }
 
@@ -58,7 +63,7 @@ export class LogBytes {
   readonly #files = new Map<number, FileCount>();
   /** The prefixes by which the files were counted; undefined before the first count. */
   #prefixes: Prefixes | undefined;
-  /** The files from here on are always read to their end. */
+  /** The files from this log offset on are always read to their end. */
   #recentStart = 0;
   #isUnsaved = false;
   #savedEnd = 0;
@@ -93,7 +98,9 @@ export class LogBytes {
     return leftBytes === OLD_BYTES_MAX;
   }
 
-  /** Forgets what is older than the retention time, even if its file stays. */
+  /**
+   * Adds the sums to `totals`. Drops periods older than the retention time, even if their file stays.
+   */
   *sumInto(totals: Sums): Counting {
     const { cutoffMs } = this.#parts.store.retention;
     for (const file of this.#files.values()) {
@@ -209,7 +216,7 @@ export class LogBytes {
       this.#isUnsaved = false;
       this.#savedEnd = this.#parts.store.writtenEnd;
     } catch (error) {
-      // The next count tries again.
+      // Ignore a failed save, because the next count tries again.
       if (!(error instanceof DiskError)) throw error;
     }
   }

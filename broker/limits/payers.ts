@@ -12,7 +12,9 @@ import type { Accounts } from './accounts.ts';
 import { divideRecord } from './journal-payers.ts';
 import { copyBytesOf, WAITING_TOPICS } from './waiting-messages.ts';
 
-/** In other topics, a client can set the property that names the real topic. */
+/**
+ * Only in these topics can the property for the real topic be trusted. Elsewhere a client can set it.
+ */
 const FOR_OTHER_TOPICS = new Set([...WAITING_TOPICS, TRANSACTION_EXPIRED_TOPIC]);
 
 /** Estimates: the entries of a message in its queue and in the index, and the files of a new queue. */

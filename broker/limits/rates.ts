@@ -5,10 +5,10 @@
 import type { Clock } from '../../runtime/mod.ts';
 import type { Account, Accounts, Use } from './accounts.ts';
 
-/** A client that was refused may pause. Its broker keeps its share for this long. */
+/** A broker keeps its share this long after it has refused a client, because the client may pause. */
 const DEMAND_MS = 3000;
 
-/** Nobody knows how much refused clients want, so their broker asks for the whole rate. */
+/** The rate that this broker asks for. After a refusal it asks for all, as the demand is unknown. */
 export function demandOf({ counted, max, usedUpMs }: Use, nowMs: number): number {
   return nowMs - usedUpMs < DEMAND_MS && max < Infinity ? max : counted;
 }
@@ -24,7 +24,7 @@ export function shareOf(rate: number, otherDemands: readonly number[]): number {
   return left / brokers;
 }
 
-/** For one direction. What a user moves counts for its tenant, whoever owns the topic. */
+/** Limits tenants' sends or their reads. Traffic counts for the user's tenant, not the topic's owner. */
 export class TenantRates {
   readonly #clock: Clock;
   readonly #accounts: Accounts;

@@ -1,4 +1,7 @@
-/** A client can recall a message that does not exist, or one message twice. That frees no timer. */
+/**
+ * Decides whether a recall frees a timer. It does not if the message is missing or was already
+ * recalled.
+ */
 import { PROPERTY, parseProperties, recallKey, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { SearchStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';

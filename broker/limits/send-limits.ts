@@ -1,9 +1,9 @@
 /**
- * What a message takes from tenants. From the sender's tenant: the rate and the share of the disk. From
- * the owner of the topic: bytes, a timer and light queues.
+ * Charges a message to tenants. The sender's tenant pays the rate and the share of the disk. The owner
+ * of the topic pays the stored bytes, a timer and light queues.
  *
- * Only requests of clients come here, never the copies that a broker makes of what it has accepted.
- * `counts.ts` replaces the amounts that are added here with exact ones.
+ * Only requests of clients are checked here, never the copies that a broker makes of accepted messages.
+ * `counts.ts` later replaces the amounts that are added here with exact ones.
  */
 import {
   Failure,
@@ -24,7 +24,7 @@ import { copiesToCome, copyBytesOf, rollsToCome, type WaitingParts } from './wai
 
 /** Users of other tenants may use only this part of a limit. The rest is for the owner. */
 const GRANTEES_FACTOR = 3 / 4;
-/** What a record has at least besides its body. */
+/** The minimum size of a record without its body. */
 const RECORD_BYTES = 128;
 const SENDER_NAME = Buffer.from(PROPERTY.SENDER_TENANT);
 
@@ -53,19 +53,19 @@ export class SendLimits {
     this.#rates = new TenantRates(parts.clock, parts.accounts, 'send');
   }
 
-  /** The tenant that a message must name as its sender: in a foreign topic, or if it `mayNameOne`. */
+  /** The tenant to record as the sender. Undefined in the tenant's own topic, unless `mayNameOne`. */
   findSender(topic: Named, userName: string, mayNameOne = false): string | undefined {
     const sender = this.#accounts.findOfUser(userName);
     const isOwn = topic !== undefined && this.#accounts.findOfTopic(topic) === sender;
     return isOwn && !mayNameOne ? undefined : sender?.storedBytes.tenant;
   }
 
-  /** Whether properties or a batch from a client may name a sender, which could be another tenant. */
+  /** Whether the client's bytes may contain the sender property, which could name another tenant. */
   mayNameSender(sent: Buffer): boolean {
     return this.#accounts.all.size > 0 && sent.includes(SENDER_NAME);
   }
 
-  /** For the fast paths, which name no sender. */
+  /** The check for the fast paths. False if a sender must be recorded, which they cannot do. */
   hasCredit(topic: Named, userName: string): boolean {
     if (this.#accounts.all.size === 0) return true;
     if (this.findSender(topic, userName) !== undefined) return false;
@@ -95,7 +95,7 @@ export class SendLimits {
     this.#parts.disk.add(this.#findPayer(topic, userName), size);
   }
 
-  /** Keeps room for the delivery of a stored message, which cannot be refused. */
+  /** Reserves room for the later delivery of a waiting message, because a delivery cannot be refused. */
   reserve(topic: Topic, storedIn: Topic, properties: PropertyLookup, bytes: number): void {
     if (this.#accounts.all.size === 0) return;
     const { clock, config } = this.#parts;
@@ -109,9 +109,9 @@ export class SendLimits {
   }
 
   /**
-   * Takes the timer and the new light queues of a message for `topic` that is about to be stored in
-   * `storedIn`. If a limit has no room, takes nothing and returns that limit. Returns only the limit's
-   * name if the message cannot be counted.
+   * Counts the timer and the new light queues of a message for `topic` that is about to be stored in
+   * `storedIn`. If a limit is full, counts nothing and returns that limit. Returns only the limit's
+   * name if the message has no owner for which it could be counted.
    */
   take(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string) {
     if (this.#accounts.all.size === 0) return undefined;
@@ -126,7 +126,8 @@ export class SendLimits {
     if (this.#isFull(timers, topic, userName)) return timers;
     const full = this.#takeLightQueues(topic, properties, userName);
     if (full !== undefined) return full;
-    // Most transactions end before the next count. The owner's transactions can block nobody else.
+    // Skip the owner's own transactions: most end before the next count, and they block no other
+    // tenant.
     const isBrief = storedIn.name === HALF_TOPIC && copies === 1;
     if (!isBrief || this.#isGrantee(timers, userName)) timers.added++;
     return undefined;
@@ -143,7 +144,7 @@ export class SendLimits {
     );
   }
 
-  /** What has no owner is not counted, so a sender with a limit for it may not add it. */
+  /** Returns `limit` if the user's tenant has it. The user may then not add what no tenant owns. */
   #findLimited(limit: Uncounted, userName: string): Uncounted | undefined {
     const max = this.#accounts.findOfUser(userName)?.[limit].max ?? Infinity;
     return max < Infinity ? limit : undefined;

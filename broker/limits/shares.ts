@@ -13,7 +13,7 @@ import type { Topics } from '../topics/topics.ts';
 const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;
 /** With longer pauses between syncs, the `unflushed` window grows with the pauses. */
 const SYNC_MS = 10;
-/** The time to find, read and store a due message, estimated. */
+/** The estimated time to find, read and store a due message. */
 const COPY = { ms: 0.03, bytesPerMs: 500_000 };
 /** The estimated time to save and register a topic, and to create the files of a queue. */
 const TOPIC_MS = 3;
@@ -49,7 +49,7 @@ export function createShares(
   });
 }
 
-/** A connection gets the account of its last verified user, so nobody can run up another's debt. */
+/** Charges a connection's work to its last verified user, so nobody can charge work to another user. */
 export function withAccounts(
   guard: Guard,
   shares: FairShares,
@@ -86,14 +86,16 @@ export function withAccounts(
   };
 }
 
-/** Lets the next large frame be verified in parts. A wrong key costs only time. */
+/**
+ * Guesses the key of the next large frame, to verify it as it arrives. A wrong guess only costs time.
+ */
 function expectKey(connection: ServerConnection, signer: KnownUser): void {
   if (connection.account?.isLimited !== true) return;
   const keys = signingKeysOf(signer);
   connection.signingKey = keys.find((key) => key !== connection.signingKey) ?? keys[0];
 }
 
-/** Charges work in the background to the owners of topics. Returns the function for a stored copy. */
+/** Charges background work to the owners of topics. Returns the function to call for a stored copy. */
 export function chargeOwners(shares: FairShares, tenants: Tenants, topics: Topics) {
   const charge = (topic: string, ms: number): void => {
     const owner = shares.activeCount === 0 ? undefined : tenants.findOwner(topic);

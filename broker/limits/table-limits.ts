@@ -2,8 +2,8 @@
  * The limits of tenants for topics, queues, groups and locks. The counts follow each change of these
  * tables, whoever makes it. Only requests of clients are refused.
  *
- * A group brings its retry and dead-letter topics, each with one queue, so a broker can always create
- * them. In return, the group counts until they are deleted too.
+ * A group's retry and dead-letter topics, with one queue each, do not count, so a broker can always
+ * create them. In return, the group counts until these topics are deleted too.
  */
 
 import {
@@ -21,7 +21,7 @@ import type { Accounts, Use } from './accounts.ts';
 import { ClusterNames, type Key } from './cluster-names.ts';
 
 const HOUR_MS = 3_600_000;
-/** The forbidden topics of a tenant's group. Each change writes all of them to the journal. */
+/** Maximum number of forbidden topics of a tenant's group. Each change writes all to the journal. */
 const FORBIDDEN_MAX = 64;
 
 export interface TableLimitParts {
@@ -81,7 +81,7 @@ export class TableLimits {
     return use === undefined ? Infinity : use.max - use.counted;
   }
 
-  /** The group has got fewer locks than it has asked for. */
+  /** Records that the group was granted fewer locks than it asked for. */
   noteMissingLocks(group: string): void {
     const { accounts } = this.#parts;
     const use = accounts.findOwner(group)?.locks;
@@ -110,7 +110,8 @@ export class TableLimits {
     if (accounts.findOwner(group) === undefined || !groups.mayRead(group, topic)) return;
     requireTopicName(topic);
     const what = `Cannot forbid topic ${topic} for group ${group}`;
-    // The limits for groups then bound the number of such tables.
+    // Require an existing group, so that the limit on groups also limits the tables of forbidden
+    // topics.
     if (groups.find(group) === undefined) {
       throw new Failure('NoPermission', `${what}: the group does not exist. Create it first`);
     }
@@ -187,7 +188,7 @@ export class TableLimits {
     if (use !== undefined) use.counted += change;
   }
 
-  /** A POP retry topic names a group and then a topic that the group can read. Other names are groups. */
+  /** The group of a retry or dead-letter topic. A POP retry topic's name also has a topic after it. */
   #findGroup(derived: string): string {
     const { accounts, groups, topics } = this.#parts;
     const rest = withoutMark(derived);

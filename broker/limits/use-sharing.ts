@@ -1,7 +1,7 @@
 /**
- * While there are tenants, each broker asks all other brokers of its cluster what the tenants use
- * there. A master reports for its group, and a slave only its own rates. No request of a client waits
- * for this, and a broker that does not answer soon counts as unused.
+ * While there are tenants, each broker asks all other brokers of its cluster what the tenants use on
+ * them. A master reports for its whole group, and a slave reports only its own rates. No request of a
+ * client waits for this. If a broker does not answer soon, its use counts as 0.
  */
 import {
   RATE_QUOTAS,
@@ -26,7 +26,7 @@ import type { TableLimits } from './table-limits.ts';
 
 const PERIOD_MS = 2000;
 const ANSWER_MS = 3000;
-/** Longer than a failover, so that the figures of a group last through it. */
+/** How long a report is valid. Longer than a failover, so that a group's figures survive one. */
 const VALID_MS = 10_000;
 const MASTER_ID = 0;
 const RATES: ReadonlySet<TenantLimit> = new Set(RATE_QUOTAS);
@@ -51,7 +51,7 @@ interface Peer {
 
 export class UseSharing {
   readonly #parts: UseSharingParts;
-  /** By id and group. The peers are also asked while no name server answers. */
+  /** The other brokers, by id and group. They are still asked while no name server answers. */
   readonly #peers = new Map<string, Peer>();
   #process: string | undefined;
   #measuredMs = 0;
@@ -87,7 +87,7 @@ export class UseSharing {
     return useReport.encode(report, 'standard');
   }
 
-  /** Includes what the other brokers of this group serve. */
+  /** The use on this broker plus the use on the other brokers of its group. */
   usedInGroup(use: Use): number {
     let sum = usedHere(use);
     for (const { group, report } of this.#peers.values()) {
@@ -123,7 +123,7 @@ export class UseSharing {
       }
     }
     const asked = Array.from(this.#peers, ([key, peer]) => this.#ask(key, peer));
-    // A broker that is silent must not delay the figures of the others beyond the next round.
+    // Apply the reports now as well, so that a silent broker delays the others by one round at most.
     this.#applyReports();
     void Promise.all(asked).then(() => this.#applyReports());
     void visitClusterGroups(this.#parts, {
@@ -176,7 +176,7 @@ export class UseSharing {
       peer.isBusy = false;
     } catch (error) {
       this.#passOver(error);
-      // A broker of an older version is asked again only after it was forgotten.
+      // An older version refuses the request. It is not asked again until its entry has expired.
       peer.isBusy = error instanceof RemoteRefusal && peer.report === undefined;
     }
   }
@@ -189,7 +189,7 @@ export class UseSharing {
     return useReport.decode(body);
   }
 
-  /** After an election, a broker is also reached under its former id. */
+  /** Whether this process has already reported under another id, as can happen after an election. */
   #isRepeated(peer: Peer, { process }: UseReport): boolean {
     if (process === this.#process) return true;
     const isSame = (other: Peer): boolean => other !== peer && other.report?.process === process;

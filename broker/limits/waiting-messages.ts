@@ -1,6 +1,7 @@
 /**
- * What delayed, timed and half messages will add when they are delivered. Each record is read once.
- * It stops counting when the progress of its queue has passed it, so no delivery has to report it.
+ * Counts what delayed, timed and half messages will add when they are delivered. Each record is read
+ * once. A message stops counting when the progress of its queue has passed it, so deliveries need not
+ * be reported.
  */
 import {
   DELAY_PROPERTIES,
@@ -37,7 +38,7 @@ const LISTS = [
 const ENTRY_BYTES = 20;
 /** A record takes about 15 microseconds, and three counts may each take a step in one turn. */
 const RECORDS_A_STEP = { min: 4, max: 128 };
-/** A message may count for longer, by this fraction of its wait. That bounds the number of sums. */
+/** Wait times are rounded up by at most this fraction, which limits the number of sums. */
 const ROUNDING = 1 / 128;
 
 export interface WaitingParts {
@@ -65,11 +66,11 @@ interface Followed {
   next: number;
   /** The end of the queue at the last step. */
   seenEnd: number;
-  /** By their place: a slot in the timer topic, a queue offset in the others. */
+  /** The sums by position: by slot in the timer topic, and by queue offset in the other topics. */
   readonly sums: Map<number, Map<unknown, Waiting>>;
 }
 
-/** How often a message in this topic will be stored again. */
+/** How many more times a message in the topic `storedIn` will be stored. */
 export function copiesToCome(storedIn: string, properties: PropertyLookup): number {
   if (storedIn !== HALF_TOPIC) return Number(WAITING_TOPICS.includes(storedIn));
   for (const property of DELAY_PROPERTIES) if (properties.has(property)) return 2;
@@ -112,7 +113,7 @@ export class WaitingMessages {
     parts.store.observe({ onLost: () => void (this.#followed = new WeakMap()) });
   }
 
-  /** Several counts may do this at once. */
+  /** The messages that wait in `queue`. Several counts may call this at the same time. */
   *findIn(queue: ConsumeQueue): Counting<Waiting[]> {
     if (queue.isRemoved) return [];
     yield* this.#follow(queue);
@@ -136,7 +137,7 @@ export class WaitingMessages {
       const { next, seenEnd } = this.#of(queue);
       const first = name === TIMER_TOPIC ? queue.minOffset : this.#firstPlace(queue);
       const from = Math.max(next, first);
-      // Beside several active tenants, a step is just long enough to keep up with the queue.
+      // If several tenants are active, a step reads just enough to keep up with the queue.
       const needed = shares.isShared ? 2 * (queue.maxOffset - seenEnd) : Infinity;
       this.#of(queue).seenEnd = queue.maxOffset;
       const countMax = Math.min(Math.max(needed, RECORDS_A_STEP.min), RECORDS_A_STEP.max);
@@ -219,14 +220,14 @@ export class WaitingMessages {
   #addLightQueues(sum: Waiting, properties: PropertyLookup): void {
     const { accounts, store } = this.#parts;
     for (const name of properties.get(PROPERTY.INNER_MULTI_DISPATCH)?.split(',') ?? []) {
-      // The limit bounds the memory for these names.
+      // Remember names only for tenants with a limit, because that limit bounds their memory.
       const max = accounts.findOwner(name)?.liteTopics.max ?? Infinity;
       if (max === Infinity) continue;
       if (store.light.nextOffset(name) === 0) (sum.lightQueues ??= new Set()).add(name);
     }
   }
 
-  /** Elsewhere the property that lists light queues has no meaning, and nobody has checked it. */
+  /** Whether the message will go to light queues. If not, its list of light queues was never checked. */
   #hasLightQueues(properties: PropertyLookup): boolean {
     const isAsked = this.#parts.config.enableLmq || properties.has(PROPERTY.LITE_TOPIC);
     return isAsked && feedsLightQueues(properties.get(PROPERTY.REAL_TOPIC) ?? '');
@@ -248,7 +249,7 @@ export class WaitingMessages {
     return this.#parts.store.properties.find(this.#run.logOffset(index), this.#run.size(index));
   }
 
-  /** No message waits before this place. */
+  /** The first slot or queue offset at which a message may still wait. */
   #firstPlace(queue: ConsumeQueue): number {
     const { config, delays, runtime, timers } = this.#parts;
     if (queue.topic.name === HALF_TOPIC) return queue.minOffset;

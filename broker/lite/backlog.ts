@@ -12,9 +12,9 @@ const PLAIN = '%LMQ%';
 const GROUPS_MAX = 100;
 /** Finding a queue's first offset may need a read. After this many reads, queues count from 0. */
 const READS_MAX = 10_000;
-/** Names of queues and of their readers in one answer: about 2 MiB. */
+/** Limits the names of queues and readers in one answer to about 2 MiB. */
 const LISTED_CHARACTERS_MAX = 2_000_000;
-/** What an entry of that list takes besides its names. */
+/** The size of one entry in the answer, without its names. */
 const ENTRY_CHARACTERS = 32;
 
 interface Counts {

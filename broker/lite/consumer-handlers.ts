@@ -103,7 +103,7 @@ export function liteConsumerHandlers(
   };
 }
 
-/** Throws a `Failure` if the pop is not permitted; otherwise `listener` is told, perhaps at once. */
+/** Throws a `Failure` if the pop is not permitted. Otherwise calls `listener`, perhaps at once. */
 export function startPop(
   lite: LiteConsumers,
   connection: ServerConnection,
@@ -161,7 +161,10 @@ async function pop(
   return connection.countUntil(Promise.resolve(lite.journal.whenSafe(response)), popped.bytes);
 }
 
-/** Unbound groups get lite messages from the parent or as dead letters, and may name the lite topic. */
+/**
+ * Whether this is a lite acknowledgement. A group without `lite.bind.topic` may name a lite topic too,
+ * because it can get lite messages from the parent topic or as dead letters.
+ */
 export function isLite({ parts }: LiteConsumers, { consumerGroup, liteTopic }: AckHeader): boolean {
   if (!liteTopic) return false;
   return groupAttribute(parts.groups.peek(consumerGroup), 'lite.bind.topic') !== undefined;
@@ -202,7 +205,7 @@ export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
   if (isNext && wasPopped(lite, queue, target)) journal.commit(queue.name, group, offset + 1);
 }
 
-/** Whether a former master popped it. The time rules out a former lite topic, but not a lost log. */
+/** Whether a former master may have delivered the message: it predates the pop, and was not replaced. */
 function wasPopped({ parts }: LiteConsumers, queue: LightQueue, { offset, popMs }: Target) {
   if (parts.lostOffsets.isReused({ topic: queue.name, queueId: 0 }, offset)) return false;
   return (parts.store.lightStoreTimeOf(queue, offset) ?? Infinity) <= popMs;
@@ -244,7 +247,7 @@ function acknowledgeOneOfSeveral(
   return first ?? (offsets.at(-1) as number) + 1;
 }
 
-/** A suspension is for all popped messages of the lite topic: they come again together. */
+/** Changes the lock of the whole lite topic, so all its popped messages become visible together. */
 function changeLock(
   { locks }: LiteConsumers,
   { group, liteTopic, offset, popMs }: Target,

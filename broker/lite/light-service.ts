@@ -38,7 +38,7 @@ export class LightService {
     });
   }
 
-  /** This broker has become the master. */
+  /** Call it when this broker has become the master. */
   start(): void {
     this.#isMaster = true;
     this.#upkeep.start();
@@ -76,7 +76,7 @@ export class LightService {
 
   /** Appends changes that may remove queues. Returns false if the store refuses. */
   remove(changes: readonly JournalChange[]): boolean {
-    // Even after a refusal, some of the changes may be in the log.
+    // Clean up even if the store refused, because some of the changes may be in the log.
     for (const [kind, name] of changes) {
       if (kind !== 'remove') continue;
       this.lite.unlock(name);
@@ -100,7 +100,7 @@ export class LightService {
     return this.journal.append([['removeGroup', '', group, 0]]);
   }
 
-  /** Moves the offsets that came from RocketMQ, in its file or from its master, to the journal. */
+  /** Moves offsets that came from RocketMQ's file or from a RocketMQ master into the journal. */
   #adoptOffsets(): void {
     const { offsets, store, topics } = this.parts;
     for (const [key, queues] of offsets.toBody().offsetTable) {

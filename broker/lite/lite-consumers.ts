@@ -1,8 +1,9 @@
 /**
  * The consumers of lite topics on a master: their groups, their locks, and who must be woken.
  *
- * Invariant: a lite topic with unread messages is ready for each of its subscribers, or has a lock
- * whose end makes it ready, or a pop has taken it and is loading its messages.
+ * Invariant: a lite topic with unread messages is in one of three states. It is marked ready for each
+ * of its subscribers; or it is locked, and becomes ready when the lock ends; or a pop is loading its
+ * messages.
  */
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { splitLiteQueue } from '../../protocol/mod.ts';
@@ -61,7 +62,7 @@ export class LiteConsumers {
     return [...this.#groups.values()].reduce((sum, { clients }) => sum + clients.size, 0);
   }
 
-  /** Undefined if the group has no clients since its settings last changed. */
+  /** Undefined if no client has joined the group since its settings last changed. */
   find(name: string): LiteGroup | undefined {
     const group = this.#groups.get(name);
     if (group === undefined) return undefined;
@@ -99,7 +100,7 @@ export class LiteConsumers {
     for (const group of this.#byParent.get(parent) ?? []) this.offer(group, liteTopic);
   }
 
-  /** For a lite topic that has unread messages. Outside a request, call `wakeSoon` afterwards. */
+  /** Marks a lite topic as ready, unless it is locked. Outside a request, call `wakeSoon` afterwards. */
   offer(group: LiteGroup, liteTopic: string): void {
     if (!this.locks.isHeld(group.name, liteTopic)) group.offer(liteTopic, this.#woken);
   }
@@ -134,7 +135,7 @@ export class LiteConsumers {
     }
     for (const subscriber of this.#woken) {
       this.#woken.delete(subscriber);
-      // A pop that goes on waiting is added again, at the end.
+      // Limit the loop, because a pop that keeps waiting is added to the end of the set again.
       let count = subscriber.pops.size;
       for (const pop of subscriber.pops) {
         if (subscriber.ready.size === 0 || count-- === 0) break;
@@ -148,7 +149,9 @@ export class LiteConsumers {
     attemptAll(this.held.all());
   }
 
-  /** The group's offset in the light queue was set. Returns false if the group is not bound to it. */
+  /**
+   * Call it after a group's offset in the queue was set. False if the group is not bound to the parent.
+   */
   restart(name: string, groupName: string): boolean {
     const [parent, liteTopic = ''] = splitLiteQueue(name) ?? [];
     const bound = groupAttribute(this.parts.groups.peek(groupName), 'lite.bind.topic');
@@ -160,13 +163,13 @@ export class LiteConsumers {
     return true;
   }
 
-  /** The light queue is removed. */
+  /** Removes all locks on a light queue that is being removed. */
   unlock(name: string): void {
     const [parent = '', liteTopic = ''] = splitLiteQueue(name) ?? [];
     for (const group of this.#byParent.get(parent) ?? []) this.locks.remove(group.name, liteTopic);
   }
 
-  /** The log has lost records, so offsets may have gone back. */
+  /** Call it when the log has lost records, because offsets may have gone back. */
   onLost(): void {
     if (this.#groups.size === 0) return;
     continueSoon(this.parts.clock, () => {
@@ -236,7 +239,7 @@ export class LiteConsumers {
     }
   }
 
-  /** A pop may come before the first subscription of its client. */
+  /** Retries the pops of unknown clients. A pop may arrive before its client's first subscription. */
   #wakeStrangers(): void {
     attemptAll(this.held.all().filter(({ client }) => client === undefined));
   }

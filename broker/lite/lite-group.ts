@@ -1,8 +1,9 @@
 /**
- * The clients of one group, and the lite topics that they have subscribed to. A million subscriptions
- * must fit, so lite topics are numbers here. Nothing is saved: clients repeat their subscriptions.
+ * The clients of one group, and the lite topics that they have subscribed to. Lite topics are
+ * represented by numbers, so that a million subscriptions fit. Nothing is saved: clients repeat their
+ * subscriptions.
  *
- * The clients of a wildcard group share one subscriber, which has a lite topic only while it is ready.
+ * The clients of a wildcard group share one subscriber. It holds only the lite topics that are ready.
  */
 import { liteQueueOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -23,7 +24,9 @@ export class Subscriber {
   /** The lite topics that may have unread messages, the oldest first. */
   readonly ready = new Set<number>();
   readonly pops = new Set<WaitingPop>();
-  /** A new iterator would pass all deleted items again. */
+  /**
+   * An iterator over `ready`. It is reused, because a new one would step over all deleted items again.
+   */
   #next: Iterator<number> | undefined;
 
   takeReady(): number | undefined {
@@ -37,7 +40,10 @@ export class Subscriber {
 export class LiteClient extends Subscriber {
   readonly id: string;
   connection: ServerConnection;
-  /** Lite topics that the client has lost to another client, until it stops naming them. */
+  /**
+   * Lite topics that another client has taken over. They stay here until this client stops listing
+   * them.
+   */
   readonly evicted = new Set<string>();
   /** Whether the client has named all its lite topics since this broker became the master. */
   isComplete = false;
@@ -63,10 +69,10 @@ export class LiteGroup {
   readonly clients = new Map<string, LiteClient>();
   readonly wildcard: Subscriber | undefined;
   subscriptions = 0;
-  /** The settings that were last found to fit. A change makes a new object. */
+  /** The group settings that were last checked. Changed settings are a new object. */
   checkedSettings: object | undefined = {};
   readonly #names: NameIndex;
-  /** By the number of the lite topic. Most lite topics have one subscriber. */
+  /** The subscribers of each lite topic, by its number. Most lite topics have one subscriber. */
   readonly #subscribers: (Subscriber | Set<Subscriber> | undefined)[] = [];
 
   constructor(name: string, parent: string, isWildcard: boolean, seed: number) {

@@ -7,7 +7,7 @@ import { liteQueueOf } from '../../protocol/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 
-/** Metrics reuse a result for this long per light queue: 30 s for a million queues. */
+/** Metrics cache a result for this time multiplied by the number of light queues: 30 s for a million. */
 const KEPT_MS_PER_QUEUE = 0.03;
 
 export interface GroupLag {
@@ -55,7 +55,8 @@ export class LiteLags {
     const isKept = clock.monotonicMs() < this.#keptUntilMs;
     const measured = new Map<string, number>();
     for (const [parent, groups] of this.boundGroups()) {
-      // A group that also reads the parent topic already has this series for the parent.
+      // Skip a group that also reads the parent topic, because it already has a series with these
+      // labels.
       for (const group of groups.filter((name) => !offsets.has(parent, name))) {
         let messages = isKept ? this.#kept.get(group) : undefined;
         const steps = this.measure(group, parent, 0);
@@ -72,7 +73,7 @@ export class LiteLags {
     if (!isKept) this.#keptUntilMs = clock.monotonicMs() + KEPT_MS_PER_QUEUE * store.light.count;
   }
 
-  /** For summaries, which are asked for every few seconds. Undefined unless the group is bound. */
+  /** A cached lag, for summaries that are polled often. Undefined if the group has no parent topic. */
   *recent(group: string): Generator<undefined, (GroupLag & { parent: string }) | undefined> {
     const { clock, groups, store } = this.#lite.parts;
     const settings = groups.peek(group);
@@ -125,7 +126,7 @@ export class LiteLags {
     const { groups, store } = lite.parts;
     const isWildcard = groupAttribute(groups.peek(group), 'lite.sub.wildcard');
     const members = lite.find(group);
-    // Only its entry tells whether a message has expired.
+    // If the log has lost old files, read the entry to learn whether the message has expired.
     const readsEntry = needsLogOffset || store.minOffset > 0;
     return queues
       .filter((queue) => lite.hasUnread(queue, group))

@@ -3,8 +3,8 @@
  * acknowledged or visible again. Locks are only in memory, so a new master delivers those messages
  * again.
  *
- * A lock stays after its time, because it counts the deliveries. Bound: `LOCKS_MAX`; at that number,
- * the locks whose time is up are dropped, and then no more lite topics are popped.
+ * An expired lock is kept, because it holds the count of deliveries. Bound: at `LOCKS_MAX`, expired
+ * locks are dropped. If that frees no room, no more lite topics are popped.
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { type Clock, hasAny, type Timer } from '../../runtime/mod.ts';
@@ -27,7 +27,7 @@ export class LiteLocks {
   readonly #onOver: (lock: LiteLock) => void;
   readonly #byGroup = new Map<string, Map<string, LiteLock>>();
   readonly #over = new Set<LiteLock>();
-  /** No lock ends before this time. Most locks are removed long before, so they are not sorted. */
+  /** No lock expires before this time. Locks are not sorted, because most are removed long before. */
   #dueMs = Number.POSITIVE_INFINITY;
   #timer: Timer | undefined;
 
@@ -53,7 +53,7 @@ export class LiteLocks {
     return lock !== undefined && this.holds(lock, this.#clock.wallMs());
   }
 
-  /** A lock ends only once, so it must not hold again if the clock is set back. */
+  /** Whether the lock is in force. An expired lock stays expired, even if the clock is set back. */
   holds(lock: LiteLock, nowMs: number): boolean {
     return lock.untilMs > nowMs && !this.#over.has(lock);
   }

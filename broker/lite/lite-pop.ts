@@ -36,7 +36,7 @@ export interface LitePopRequest {
   readonly invisibleMs: number;
   readonly attemptId: string | undefined;
   readonly waitMs: number;
-  /** Whether the client wants to know at once that it is unknown. */
+  /** If true, a client whose subscriptions the broker does not know is told so at once. */
   readonly hasSubscribed: boolean;
 }
 
@@ -98,7 +98,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
     this.#end('nothing');
   }
 
-  /** `loaded` are lite topics that this pop has taken before, and whose messages are in memory now. */
+  /** `loaded` are lite topics that this pop took earlier, and whose messages are now in memory. */
   #run(loaded: readonly string[]): void {
     const former = this.#group;
     this.waitsAt?.pops.delete(this);
@@ -111,7 +111,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
       this.#listener.onRefused(error);
     }
     if (former === undefined) return;
-    // Offers the lite topics again that this pop has not locked.
+    // Mark the lite topics that this pop took but did not lock as ready again.
     for (const liteTopic of loaded) this.#lite.offerIfUnread(former, liteTopic);
   }
 
@@ -203,7 +203,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
     return isLoading;
   }
 
-  /** Answers if the lite topics have messages for this pop. */
+  /** Answers the pop and returns true if the lite topics have messages for it. */
   #deliver(topic: Topic, group: LiteGroup, liteTopics: readonly string[]): boolean {
     if (liteTopics.length === 0) return false;
     const { clock, delivered, quotas } = this.#lite.parts;
@@ -225,7 +225,7 @@ export class LitePop extends HeldRequest implements WaitingPop {
         done++;
       }
     } finally {
-      // The disk has failed.
+      // After a disk error, retry the remaining lite topics later.
       while (done < liteTopics.length) this.#retryLater(group, liteTopics[done++] as string);
     }
     const { bytes, records } = taken;

@@ -1,15 +1,15 @@
 /**
- * Decides when the waiting pops of a fully loaded broker are answered. The broker's work depends mostly
- * on the number of pops, not of messages. So if very many pops would get a message or two, they wait
- * for more while the broker has other requests to serve. A pop that finds messages on arrival never
+ * Decides when a fully loaded broker answers its waiting pops. The broker's work depends mostly on the
+ * number of pops, not of messages. So if very many pops would each get only a message or two, they wait
+ * for more messages while the broker serves other requests. A pop that finds messages on arrival never
  * waits.
  */
 import type { EndingTurn } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
-/** After a turn of this length, the requests of the next turn are already there. */
+/** A turn of this length means that the broker is busy: the next requests have already arrived. */
 const BUSY_TURN_MS = 10;
-/** Fewer pops are too small a part of such a turn. */
+/** Delaying fewer pops than this would save too little time. */
 const POPS_MIN = 64;
 const GATHERING_MS_MAX = 200;
 

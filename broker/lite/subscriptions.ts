@@ -43,7 +43,7 @@ function beginsAtTime({ action, offsetOption }: LiteSubscription): boolean {
   return action === 'PARTIAL_ADD' && offsetOption?.type === 'TIMESTAMP';
 }
 
-/** Comes before all changes, because it may have to wait for the disk or for tiered storage. */
+/** Looks up the start offsets before any change, because that may wait for the disk or the tier. */
 async function findOffsets({ parts }: LiteConsumers, changes: readonly LiteSubscription[]) {
   const found = new Map<LiteSubscription, Map<string, OffsetOption>>();
   for (const change of changes.filter(beginsAtTime)) {
@@ -99,7 +99,7 @@ function add(
       `Cannot subscribe to single lite topics: group ${change.group} has lite.sub.wildcard, so it gets all`,
     );
   }
-  // The client learns the reason when its pops are refused.
+  // Ignore a change for the wrong parent topic. The client learns why when its pops are refused.
   if (groupAttribute(settings, 'lite.bind.topic') !== topic) return;
   const liteTopics = new Set(isWildcard ? [] : liteTopicSet);
   requireAcceptable(lite, change, liteTopics);
@@ -177,7 +177,7 @@ function addOne(
   for (const other of isExclusive ? group.subscribersOf(liteTopic) : []) {
     if (other === client || !(other instanceof LiteClient)) continue;
     group.unsubscribe(other, liteTopic);
-    // A client clears its evictions every 30 seconds.
+    // A client's next full list of subscriptions, within 30 seconds, clears its entries in `evicted`.
     if (other.evicted.size < EVICTED_MAX) other.evicted.add(liteTopic);
     notifyEvicted({ group, client: other }, liteTopic);
     if (groupAttribute(settings, 'lite.sub.reset.offset.exclusive')) {
@@ -191,7 +191,7 @@ function addOne(
   lite.offerIfUnread(group, liteTopic);
 }
 
-/** A repeated list that the client sent before it learned of an eviction must not undo the eviction. */
+/** Replaces a client's subscriptions, but skips evicted lite topics, as the list may be outdated. */
 function replaceAll(lite: LiteConsumers, member: Member, liteTopics: ReadonlySet<string>): void {
   const { client, group } = member;
   for (const liteTopic of client.evicted) {
@@ -243,7 +243,7 @@ function setOffset(
   lite.restart(queue.name, group.name);
 }
 
-/** Undefined if the offset stays. */
+/** The new offset that the option asks for; undefined if the offset does not change. */
 function offsetBy(
   { journal }: LiteConsumers,
   queue: LightQueue,

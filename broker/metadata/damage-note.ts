@@ -1,6 +1,7 @@
 /**
- * `gantry-damage`, beside `config/`: a start was refused because of a damaged metadata file. The next
- * start may find an old copy in the damaged file's place, and could not tell it from a current file.
+ * The file `gantry-damage`, beside `config/`, lists the damaged metadata files that kept the broker
+ * from starting. Somebody may replace such a file with an old copy, which the broker could not detect
+ * otherwise.
  */
 import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
 
@@ -16,7 +17,7 @@ export class DamageNote {
     this.#text = readText(disk, this.#path);
   }
 
-  /** Whether the file with this name was damaged; without a name, whether any was. */
+  /** Whether the file with this name was damaged. If no name is given, whether any file was. */
   has(name = ''): boolean {
     return this.#text.includes(`${name}\n`);
   }
@@ -34,7 +35,7 @@ export class DamageNote {
       replaceFile(this.#disk, this.#path, text);
       this.#text = text;
     } catch (error) {
-      // The error about the damaged file is the one to report, and a needless repair does no harm.
+      // Ignore this error. The damaged file is the error to report, and an extra repair does no harm.
       if (!(error instanceof DiskError)) throw error;
     }
   }

@@ -4,9 +4,9 @@
  */
 import type { Clock, Disk } from '../../runtime/mod.ts';
 
-/** The garbage collector runs about halfway between the live objects and the limit. */
+/** The garbage collector runs when the heap is about halfway between the live size and the limit. */
 const FULL_RATIO = 0.8;
-/** The heap looks emptier for a while after each collection. */
+/** The heap counts as full for this long, because it looks emptier after each garbage collection. */
 const HOLD_MS = 10_000;
 
 export class HeapGuard {

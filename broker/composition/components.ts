@@ -448,7 +448,7 @@ function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling
     offsets,
     lostOffsets,
     canaries,
-    // Other failures are not fatal here, because consumers must go on while the disk is full.
+    // A failed save is ignored, because consumers must go on while the disk is full.
     whenSafe: () =>
       journal.isOn && group.role.isMaster
         ? journal.safe()

@@ -8,19 +8,19 @@ import { Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { assert, type Clock, DiskError } from '../../runtime/mod.ts';
 
-/** A body that waits holds a snapshot of its table, about a mebibyte. */
+/** Limited because each waiting body holds a snapshot of its table, about a mebibyte. */
 const WAITING_MAX = 64;
 /** A step takes about a millisecond. */
 const STEPS_A_TURN = 2;
 /**
- * Clients give up after two or three seconds. On a busy broker, whose turns are long, a body that
- * has waited for `LATE_MS` therefore gets more of each turn.
+ * A body that has waited for `LATE_MS` gets more steps in each turn. Otherwise a busy broker, whose
+ * turns are long, would miss the clients' timeout of two or three seconds.
  */
 const LATE_MS = 1000;
 const STEPS_A_TURN_IF_LATE = 16;
 const PARTS_COPIED_A_STEP = 32;
 
-/** A `pause` ends a step of work that has no part yet. A promise must resolve before the next step. */
+/** `pause` ends a step that has produced no bytes. A promise must resolve before the next step. */
 export type BodyPart = Buffer | 'pause' | Promise<void>;
 
 interface Unfinished {
@@ -34,10 +34,10 @@ export class LargeBodies {
   readonly #clock: Clock;
   readonly #noteRefusal: NoteRefusal | undefined;
   readonly #waiting: Unfinished[] = [];
-  /** Bodies that have left the queue until a promise resolves. */
+  /** The number of bodies that are out of the queue because they wait for a promise. */
   #away = 0;
 
-  /** Without `noteRefusal` the bodies are the broker's own, and none is refused. */
+  /** Omit `noteRefusal` for the broker's own bodies. Then no body is refused. */
   constructor(clock: Clock, noteRefusal?: NoteRefusal) {
     this.#noteRefusal = noteRefusal;
     this.#clock = clock;
@@ -84,8 +84,8 @@ export class LargeBodies {
 }
 
 /**
- * The entries that the table has now, to be read once, in later turns. Values are not copied, so
- * their owner must replace them and never change them.
+ * Copies the table's entries, to be read once, in later turns. Values are not copied, so the table's
+ * owner must replace a value instead of changing it.
  */
 export function snapshotOf<K, V>(table: ReadonlyMap<K, V>): Iterable<readonly [K, V]> {
   return pairsOf([...table.keys()], [...table.values()]);
@@ -95,7 +95,7 @@ function* pairsOf<K, V>(keys: readonly K[], values: readonly V[]): Generator<rea
   for (const [at, key] of keys.entries()) yield [key, values[at] as V];
 }
 
-/** Even the copy into one buffer takes too long for one turn, because its memory is new. */
+/** Also copies in steps, because filling a large, newly allocated buffer takes too long for one turn. */
 function* joinInSteps(parts: Iterable<BodyPart>): Generator<Promise<void> | undefined, Buffer> {
   const made: Buffer[] = [];
   for (const part of parts) {

@@ -56,7 +56,7 @@ export class MetadataFile<T> implements SavedFile<T> {
   #isWhole = false;
   /** Whether the file is newer than the fallback copy. */
   #isAhead = false;
-  /** Whether `load` found less than was saved last, or nothing. */
+  /** True if `load` found no file, or only a version older than the last saved one. */
   isLost = false;
   isProtected = false;
   /** The version that is being written. */
@@ -82,7 +82,7 @@ export class MetadataFile<T> implements SavedFile<T> {
     this.isProtected = isContent(newest) && this.#protect(newest);
     if (isContent(newest)) return newest.content;
     const fallback = this.#read(this.#fallbackPath);
-    // Between the two renames of a save, the fallback copy is the last version that was saved.
+    // After a crash between the two renames of a save, the fallback copy is the last saved version.
     const wasSaving = newest === 'missing' && this.#parts.disk.exists(this.#nextPath);
     this.isLost = !(wasSaving && isContent(fallback));
     const facts = { file: this.path, reason: newest === 'missing' ? newest : newest.message };
@@ -121,7 +121,7 @@ export class MetadataFile<T> implements SavedFile<T> {
     await settled((done) => disk.syncFolderLater(this.#takeName(), done));
   }
 
-  /** Like `save`, but blocking, for a stop. Throws `DiskError`. */
+  /** Like `save`, but blocking, for use when the broker stops. Throws `DiskError`. */
   saveNow(content: T): void {
     const next = this.#begin(content);
     try {
@@ -135,7 +135,7 @@ export class MetadataFile<T> implements SavedFile<T> {
 
   /**
    * Makes the fallback copy equal to the newest version, so that damage to one of the files loses
-   * nothing. Called at a stop, and after a save that leaves no protected copy.
+   * nothing. Called when the broker stops, and after a save that leaves no copy with a checksum.
    */
   copyToFallback(): void {
     if (!this.#isWhole || !this.#isAhead) return;
@@ -147,8 +147,8 @@ export class MetadataFile<T> implements SavedFile<T> {
   }
 
   /**
-   * Gives both files a checksum, unless they have one; returns false if the disk refuses. The text is
-   * kept: that is faster than a save, and loses no member that only another program knows.
+   * Adds a checksum to both files if they have none; returns false if the disk refuses. The text is not
+   * encoded again: that is faster, and keeps the JSON members that only another program knows.
    */
   #protect({ bytes, isProtected }: Version<T>): boolean {
     const { clock, disk, log } = this.#parts;
@@ -161,7 +161,8 @@ export class MetadataFile<T> implements SavedFile<T> {
       }
       const timeMs = checksumTimeMs(clock.wallMs());
       const checked = withChecksum(bytes, timeMs);
-      // In this order, a crash in between makes the next start copy an edit again.
+      // The fallback copy comes first, so that after a crash in between, the next start repeats this
+      // step.
       for (const path of [this.#fallbackPath, this.path]) replaceFile(disk, path, checked, timeMs);
       return true;
     } catch (error) {
@@ -239,7 +240,6 @@ function isContent<T>(found: Found<T>): found is Version<T> {
   return found !== 'missing' && !(found instanceof Failure);
 }
 
-/** A new version that is written in parts. */
 class NextVersion {
   readonly file: OpenFile;
   readonly #parts: Iterator<Buffer>;
@@ -266,7 +266,6 @@ class NextVersion {
   }
 }
 
-/** Turns a function with a callback into a promise. */
 export function settled(begin: (done: (error?: DiskError) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     begin((error) => {

@@ -67,14 +67,14 @@ export interface MetadataTables {
 export interface MetadataParts {
   readonly runtime: Runtime;
   readonly folder: string;
-  /** Port to the server: requests the end-of-turn work of this turn, which calls `settle`. */
+  /** Asks the server to run the end-of-turn work in this turn, which calls `settle`. */
   readonly schedule: () => void;
 }
 
-/** A tenant that creates topic after topic must not make the broker write a long table each time. */
+/** A lower limit for writing the whole table, so that tenants cannot cause a long write per topic. */
 const SHARED_SMALL_TABLE = 100;
 
-/** RocketMQ takes quoted ids of logical queues for texts, and then cannot register its topics. */
+/** Writes queue ids without quotes. RocketMQ reads quoted ids as strings, and then cannot register. */
 const mappingsCodec: TableCodec<TopicQueueMappingTable> = {
   decode: (bytes) => topicQueueMappingTable.decode(bytes),
   encodeInParts: (table) => topicQueueMappingTable.encodeInParts(table, 'legacy'),
@@ -119,7 +119,7 @@ export class Metadata {
   readonly #usersFile: TableFile<UserTable>;
   /** This file exists only after the first upload. */
   readonly #tierFile: TableFile<TierCatalogTable>;
-  /** Which of the two files above existed at the last save of the offsets. */
+  /** Those of `#usersFile` and `#tierFile` that existed when the offsets were last saved. */
   #expected: readonly Pick<TableFile<unknown>, 'isLost'>[] = [];
   /** This file exists only after the first lock. */
   readonly #locksFile: TableFile<LockOwners> | undefined;
@@ -127,7 +127,7 @@ export class Metadata {
   readonly #damage: DamageNote;
   readonly #schedule: () => void;
   #timer: Timer | undefined;
-  /** Set while a failed save waits for its repetition. */
+  /** Set while a failed save waits for its retry. */
   #retry: Timer | undefined;
   #isSaving = false;
   #urgentOffsets = 0;
@@ -185,15 +185,15 @@ export class Metadata {
     }
   }
 
-  /** False if the newest topics may be missing in the loaded table. */
+  /** False if the loaded table may lack the newest topics. */
   get hasAllTopics(): boolean {
     return this.#topics.isWhole;
   }
 
   /**
-   * The files include the metadata journal before this offset; undefined if they were not made from it.
-   * The offset is a member of `consumerOffset.json`. Programs that do not know it save the file without
-   * it.
+   * The files include all journal records before this offset; undefined if they are not based on the
+   * journal. The offset is stored in `consumerOffset.json`. Other programs drop it when they save that
+   * file.
    */
   get journalOffset(): number | undefined {
     return this.#journalOffset;
@@ -201,12 +201,12 @@ export class Metadata {
 
   set journalOffset(offset: number | undefined) {
     this.#offsetsTable.isUnsaved ||= offset !== this.#journalOffset;
-    // The offset moves forward only when all tables are on disk.
+    // The offset advances only when all tables are on disk, so any damage is repaired by now.
     if ((offset ?? 0) > (this.#journalOffset ?? Infinity)) this.#damage.forget();
     this.#journalOffset = offset;
   }
 
-  /** Whether the files were made from the journal, or may have been, and one of them is damaged. */
+  /** Whether a damaged file may lack entries that the journal has. */
   get lacksJournalled(): boolean {
     if (!this.#hasOffsets || this.#damage.has(OFFSETS_FILE)) return true;
     const lacksLocks = this.#locksFile?.isOutdated === true;
@@ -217,7 +217,7 @@ export class Metadata {
     return this.#journalOffset !== undefined && isDamaged;
   }
 
-  /** Makes sure that all files of the journal's tables exist, so that a missing file shows damage. */
+  /** Creates the files of all the journal's tables, so that a missing file later indicates damage. */
   ensureJournalled(): void {
     for (const file of this.#journalled) file.ensure();
     this.#schedule();
@@ -235,18 +235,16 @@ export class Metadata {
     if (failed !== undefined) throw failed;
   }
 
-  /** Offsets or locks have a change that a crash must not undo, and no journal has it. */
+  /** Saves offsets and locks at once. For a change that must survive a crash without a journal. */
   noteUrgentOffsets(): void {
     this.#urgentOffsets++;
     this.#schedule();
   }
 
-  /** How often `noteUrgentOffsets` has been called. */
   get urgentOffsets(): number {
     return this.#urgentOffsets;
   }
 
-  /** Starts to save offsets every `periodMs`. */
   start(periodMs: number): void {
     this.#timer = this.#runtime.clock.every(periodMs, () => {
       for (const file of this.#offsets) if (file.isUnsaved) void file.save();
@@ -333,7 +331,7 @@ export class Metadata {
         this.#schedule();
       });
     }
-    // Handles changes made during the save, and the answers of the callers that continue now.
+    // Run another turn, for changes made during the save and for the answers that waited for it.
     this.#schedule();
     this.#settleWaiting(waiting, failed);
   }

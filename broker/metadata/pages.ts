@@ -1,10 +1,11 @@
 /**
- * A page of a table, for slaves and tools that cannot take all of it in one frame. Entries keep their
- * places while the table's version stays; a reader that sees another version begins again.
+ * A page of a table, for slaves and tools that cannot take the whole table in one frame. Entries keep
+ * their positions while the table's version is unchanged. A reader that sees a new version starts
+ * again.
  */
 import { take } from '../../runtime/mod.ts';
 
-/** Without a positive `count`, the page is the whole table. */
+/** If `count` is missing or not positive, the page is the whole table. */
 export function pageOf<V>(
   table: ReadonlyMap<string, V>,
   first = 0,
@@ -12,7 +13,8 @@ export function pageOf<V>(
 ): ReadonlyMap<string, V> {
   if (count <= 0) return table;
   const start = Math.max(0, first);
-  // RocketMQ's readers do not ask for a last page of one entry, and their slaves would delete it.
+  // Include a single last entry. RocketMQ never asks for a last page of one, so its slave would drop
+  // it.
   const size = table.size - start === count + 1 ? count + 1 : count;
   return new Map(take(table, size, start));
 }

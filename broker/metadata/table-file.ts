@@ -5,33 +5,26 @@ import { DiskError, type Log } from '../../runtime/mod.ts';
 export interface Saved<T> {
   isUnsaved: boolean;
   load(content: T): void;
-  /**
-   * The result may change with the table while it is being written; the save then includes the
-   * newer state.
-   */
+  /** Not a snapshot: if the table changes while it is written, the save may include the change. */
   toBody(): T;
   /** Called when a save begins. The returned function is called when the save is on disk. */
   saving?(): () => void;
 }
 
-/** The file of a table. */
 export interface SavedFile<T> {
   readonly path: string;
   /** False if the last saved version is missing or damaged. */
   readonly isWhole: boolean;
-  /** Whether `load` found less than was saved last, or nothing. */
+  /** True if `load` found no file, or only a version older than the last saved one. */
   readonly isLost: boolean;
   /** Whether the readable versions have a checksum that would show damage. */
   readonly isProtected: boolean;
   load(): T | undefined;
   /** Resolves when the content survives a power failure; rejects with a `DiskError`. */
   save(content: T): Promise<void>;
-  /** Like `save`, but blocking, for a stop. Throws `DiskError`. */
+  /** Like `save`, but blocking, for use when the broker stops. Throws `DiskError`. */
   saveNow(content: T): void;
-  /**
-   * Called last at a stop: makes the fallback copy equal to the file, so that damage to one of them
-   * loses nothing.
-   */
+  /** Called last when the broker stops. Copies the file, so that damage to one copy loses nothing. */
   copyToFallback(): void;
 }
 
@@ -63,7 +56,6 @@ export class TableFile<T> {
     return () => this.#succeeded >= needed;
   }
 
-  /** Loads the table from its file. */
   load(): void {
     const content = this.#file.load();
     if (content === undefined) return;
@@ -72,7 +64,6 @@ export class TableFile<T> {
     if (!this.#file.isWhole || !this.#file.isProtected) this.#table.isUnsaved = true;
   }
 
-  /** False if the last saved version is missing or damaged. */
   get isWhole(): boolean {
     return this.#file.isWhole;
   }
@@ -108,7 +99,7 @@ export class TableFile<T> {
     }
   }
 
-  /** Called at a stop: saves the table and its fallback copy before it returns. */
+  /** Saves the table and its fallback copy before it returns. Called when the broker stops. */
   saveNow(): DiskError | undefined {
     try {
       if (this.#table.isUnsaved || this.#isSaving) this.#file.saveNow(this.#table.toBody());

@@ -1,8 +1,8 @@
 /**
- * The limit for the number of topics or of consumer groups. Entries that are created by their first use
- * may fill three quarters of the limit, so that a careless client leaves room for administrators.
- * Entries that exist, that the master has, or that the broker needs for such entries, are never
- * refused.
+ * The limit for the number of topics or of consumer groups. Entries that are created automatically on
+ * first use may fill only three quarters of the limit, so that a careless client leaves room for
+ * administrators. The limit never refuses an entry that exists already, that is copied from the master,
+ * or that the broker needs for such an entry.
  */
 
 import { Failure } from '../../protocol/mod.ts';
@@ -11,7 +11,7 @@ import type { Clock } from '../../runtime/mod.ts';
 import { HEAP_IS_FULL, type HeapGuard } from './heap-guard.ts';
 
 const MEMORY_PER_ENTRY = 16_384;
-/** A queue needs 2.5 KiB, from its first use on. */
+/** One queue is allowed per this many bytes of memory. A queue in use needs 2.5 KiB. */
 const MEMORY_PER_QUEUE = 4096;
 const DEFAULT_MAX = 500_000;
 const FIRST_USE_SHARE = 3 / 4;
@@ -22,7 +22,7 @@ export type Creator = 'firstUse' | 'administrator' | 'move';
 /** Throws a `Failure` if the table may not grow to `size` entries by adding `name`. */
 export type TableLimit = (size: number, name: string, creator: Creator) => void;
 
-/** Port to `limits/`. Throws a `Failure` if the tenant of this topic or group has used up its share. */
+/** Throws a `Failure` if the tenant of this topic or group has used up its share of the table. */
 export type RequireShare = (
   name: string,
   table: {

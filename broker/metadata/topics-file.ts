@@ -29,7 +29,7 @@ import type { SavedFile } from './table-file.ts';
 const SMALL_TABLE = 5000;
 /** Maximum time until `topics.json` has all changes. */
 const BEHIND_MS = 10_000;
-/** The time in the checksum of a line. The file's own time would change with each line. */
+/** A fixed time for the checksums of lines, because the file's time changes with each line. */
 const NO_TIME = 0;
 
 export interface TopicsFileParts extends FileParts {
@@ -55,7 +55,7 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
   #catchUp: Timer | undefined;
   #catchingUp: Promise<void> | undefined;
   #isWhole = true;
-  /** After the stop, the files may belong to another process. */
+  /** Nothing is written after the broker has stopped, because another process may own the files. */
   #isStopped = false;
 
   constructor(parts: TopicsFileParts, whole: MetadataFile<TopicConfigTable>) {
@@ -146,7 +146,7 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
     if (empty.isEmpty) this.#lines = [empty, full];
     try {
       await this.#whole.save(content);
-      // A stop may have done this in the meantime.
+      // `saveNow` may have written the table in the meantime.
       if (this.#behind === undefined) return;
       this.#lines[1].clear();
       if (this.#behind === content) this.#behind = undefined;
@@ -191,7 +191,7 @@ class LineFile {
   readonly #folder: string;
   readonly #path: string;
   #file: OpenFile | undefined;
-  /** Whether the file's name is durable. */
+  /** Whether the file's directory entry has been synced. */
   #isNamed = false;
   #bytes = 0;
 

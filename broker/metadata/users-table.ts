@@ -19,7 +19,7 @@ export class UsersTable<V> {
     return this.#entries;
   }
 
-  /** Undefined removes the key. Returns whether anything has changed. */
+  /** Removes the key if `value` is undefined. Returns whether anything has changed. */
   set(key: string, value: V | undefined): boolean {
     const old = this.#entries.get(key);
     const hasBoth = old !== undefined && value !== undefined;

@@ -18,7 +18,7 @@ import type { Arrival } from '../storing/send-counts.ts';
 
 type Sizes = Pick<BrokerMeter, 'rocketmq_message_size'>;
 
-/** RocketMQ does not show the sizes of retries and dead letters. */
+/** A series that is not exported, for retries and dead letters. RocketMQ does not show their sizes. */
 const hidden = new HistogramSeries([]);
 
 const types: Readonly<Record<Arrival, string>> = {

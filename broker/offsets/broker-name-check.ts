@@ -1,10 +1,10 @@
 /**
  * Refuses requests about offsets that a client meant for another broker group. That happens when a
  * broker gets the former address of another broker. The client would otherwise skip messages, or retry
- * and commit the wrong ones. Clients before version 5 do not name the group.
+ * and commit the wrong ones. Clients before version 5 do not send the broker name.
  *
- * RocketMQ ignores the name, so programs may send any name. Only a broker that may have moved checks
- * it.
+ * RocketMQ ignores the name, so programs may send any name. Therefore only a broker whose address may
+ * have changed checks the name.
  */
 import { type brokerRequests, Failure, type Host } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
@@ -65,7 +65,7 @@ function requireOwnName(
   // The queues of a static topic belong to no group, and have a made-up name.
   const topic = 'offset' in header ? header.originTopic : header.topic;
   if (topics.find(topic ?? '')?.mapping !== undefined) return;
-  // If an old DNS record has led here, the client must look the name up again.
+  // Close the connection, so that a client with an old DNS record resolves the name again.
   clock.after(0, () => connection.close());
   throw new Failure('NotLeaderForQueue', `The request is for ${bname}, this is ${brokerName}`);
 }

@@ -23,7 +23,7 @@ import { LossTables } from './loss-tables.ts';
 
 type Queues = Map<number, number>;
 
-/** `CanaryOffsets` as this table keeps them. A step back replaces the object. */
+/** `CanaryOffsets` as this table keeps them. When an offset goes back, the object is replaced. */
 export interface VersionOffsets extends Readonly<Record<ConsumerVersion, Queues>> {
   readonly messages: string;
   at: number;
@@ -37,7 +37,7 @@ const COMMITS_PER_VERSION = 500;
 /** Learns of changes, so that commits at a slave can be merged with the offsets of its master. */
 export interface OffsetWatcher {
   onCommit(key: string, queueId: number, offset: number, former: number | undefined): void;
-  /** The entry has been replaced by the master's entry. */
+  /** Called when the master's entry has replaced the local entry. */
   onCopied(key: string, entry: GroupOffsets | undefined): void;
   onDeleted(key: string): void;
   onReset(): void;
@@ -49,14 +49,13 @@ export class ConsumerOffsets {
   readonly #topics = new Map<string, Set<string>>();
   /** The groups with any kind of offsets by topic, so that deleting a topic does not search all keys. */
   readonly #groups = new Map<string, Set<string>>();
-  /**
-   * How far each group has pulled, ahead of its commits. The difference is shown to operators as in
-   * flight.
-   */
+  /** How far each group has pulled. Tools show the distance to the committed offset as in flight. */
   readonly #pulled = new Map<string, Queues>();
   /** The topics in `#pulled` by group. */
   readonly #pulledTopics = new Map<string, Set<string>>();
-  /** Offsets set by an operator that the group's next pull of the queue must still pick up. */
+  /**
+   * Offsets that an administrator has reset, until the group's next pull of the queue learns of them.
+   */
   readonly #resets = new Map<string, Queues>();
   /** For the pulls of groups with a canary: see `canary/canary-pulls.ts`. */
   readonly #versions = new Map<string, VersionOffsets>();
@@ -113,8 +112,8 @@ export class ConsumerOffsets {
     try {
       const key = keyOf(topic, group);
       const former = this.#committed.get(key)?.get(queueId);
-      // Idle consumers commit the same offset every few seconds. A group that lost its first commit,
-      // or a step back, would skip messages.
+      // Skip unchanged offsets, which idle consumers commit every few seconds. A first commit and a
+      // lowered offset are urgent, because the group would skip messages if they were lost.
       if (former !== offset) {
         this.changes.note(key, former === undefined || offset < former);
         this.watcher?.onCommit(key, queueId, offset, former);
@@ -129,7 +128,7 @@ export class ConsumerOffsets {
     }
   }
 
-  /** For commits of consumers. False: a reset is pending, which the consumer does not know yet. */
+  /** Returns false, without a commit, if the consumer has not learned of a reset yet. */
   commitUnlessReset(topic: string, group: string, queueId: number, offset: number): boolean {
     if (this.findReset(topic, group, queueId) !== undefined) return false;
     this.commit(topic, group, queueId, offset);
@@ -140,7 +139,6 @@ export class ConsumerOffsets {
     return this.#committed.get(keyOf(topic, group))?.get(queueId);
   }
 
-  /** The committed offsets of a group by queue of a topic. */
   queues(topic: string, group: string): ReadonlyMap<number, number> {
     return this.#committed.get(keyOf(topic, group)) ?? new Map<number, number>();
   }
@@ -151,7 +149,6 @@ export class ConsumerOffsets {
     link(this.#pulledTopics, group, topic);
   }
 
-  /** The pull progress of a group by queue of a topic. */
   pulledQueues(topic: string, group: string): ReadonlyMap<number, number> {
     return this.#pulled.get(keyOf(topic, group)) ?? new Map<number, number>();
   }
@@ -192,7 +189,9 @@ export class ConsumerOffsets {
     return this.#versions.size === 0 ? undefined : this.#versions.get(keyOf(topic, group));
   }
 
-  /** Both versions begin at the committed offsets. The group must have at least one. */
+  /**
+   * Starts separate offsets for stable and canary at the committed offsets, of which there must be one.
+   */
   beginVersions(topic: string, group: string, messages: string): VersionOffsets {
     const versions = { messages, at: 0, stable: new Map(), canary: new Map() };
     this.#setVersions(keyOf(topic, group), versions);
@@ -214,14 +213,13 @@ export class ConsumerOffsets {
     this.isUnsaved = true;
   }
 
-  /** The log has lost its end. Versions that were noted later go on from the committed offsets. */
+  /** After the log was truncated, resets the canary offsets recorded since to the committed offsets. */
   forgetVersionsAfter(logEnd: number): void {
     for (const [key, { at, messages }] of this.#versions) {
       if (at > logEnd) this.beginVersions(...halvesOf(key), messages);
     }
   }
 
-  /** The topics that the group has offsets for. */
   topicsOf(group: string): string[] {
     return [...(this.#topics.get(group) ?? [])];
   }
@@ -235,12 +233,10 @@ export class ConsumerOffsets {
     return [...(this.#groups.get(topic) ?? [])].filter((group) => this.has(topic, group));
   }
 
-  /** Whether `group` has committed offsets for the topic. */
   has(topic: string, group: string): boolean {
     return this.#committed.has(keyOf(topic, group));
   }
 
-  /** Whether another group than `group` has committed offsets for the topic. */
   hasOthers(topic: string, group: string): boolean {
     return this.groupsOf(topic).some((other) => other !== group);
   }
@@ -281,7 +277,7 @@ export class ConsumerOffsets {
     return this.#committed.keys();
   }
 
-  /** What replicas need of the entry with this key of `toBody`. */
+  /** The offsets of one `topic@group`, as they are sent to replicas. */
   entryOf(key: string): GroupOffsets | undefined {
     const committed = this.#committed.get(key);
     return (
@@ -377,7 +373,7 @@ export class ConsumerOffsets {
     if (!this.#committed.has(key)) unlink(this.#groups, topic, group);
   }
 
-  /** The group's keys in all three tables. A reset is always committed too. */
+  /** The group's keys in the committed, pulled and reset tables. Each reset is also a commit. */
   #keysOf(group: string): string[] {
     const topics = new Set([...this.topicsOf(group), ...(this.#pulledTopics.get(group) ?? [])]);
     return Array.from(topics, (topic) => keyOf(topic, group));
@@ -416,8 +412,8 @@ function unlink(index: Map<string, Set<string>>, from: string, to: string): void
 }
 
 /**
- * A slave gets thousands of entries every few seconds, and new maps for them keep the garbage
- * collector busy. Returns false if `known` has further queues.
+ * Updates `known` in place, because a slave gets thousands of entries every few seconds, and new maps
+ * would keep the garbage collector busy. Returns false if `known` has queues that `queues` lacks.
  */
 function overwrite(known: Queues, queues: ReadonlyMap<number, number>): boolean {
   queues.forEach((offset, queueId) => void known.set(queueId, offset));

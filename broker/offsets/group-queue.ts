@@ -1,4 +1,4 @@
-/** The places that the checks after a loss are about, and their keys in tables. */
+/** Identifies a queue, or a group in a queue, for the offset checks after a loss of messages. */
 export interface Queue {
   readonly topic: string;
   readonly queueId: number;
@@ -6,7 +6,7 @@ export interface Queue {
 
 export interface GroupQueue extends Queue {
   readonly group: string;
-  /** The commits of light queues are in a table of their own. */
+  /** The group's commit, if this is a light queue. Such commits are not in the ordinary table. */
   readonly lightCommit?: number | undefined;
 }
 

@@ -2,10 +2,11 @@
  * The lag of groups per topic, for the lag metrics. One measurement is used for all metrics of a
  * scrape.
  *
- * Groups without members are measured too; otherwise an alert would end when the last consumer
- * crashes. Bounds: at most `WITHOUT_MEMBERS_MAX` pairs of such a group and a topic, most recently
- * left groups first; and at most `READS_MAX` reads of the log per measurement to find the age of
- * their messages. A store time is read once, so groups that do not move cost no reads.
+ * Groups without members are measured too; otherwise an alert would end when the last consumer crashes.
+ * Bounds: for those groups, at most `WITHOUT_MEMBERS_MAX` pairs of group and topic are measured,
+ * starting with the groups that became empty last. A measurement makes at most `READS_MAX` reads of the
+ * log to find the age of messages. Store times are cached, so a group that does not advance costs no
+ * reads.
  *
  * A scrape waits for the disk, but not for tiered storage. Until the time of a tiered message is known,
  * the message counts as being as old as the first one in the log.
@@ -24,7 +25,7 @@ const READS_MAX = 5000;
 /** This many lags are measured together, and share their waits for the disk. */
 const LAGS_A_STEP = 32;
 const REMEMBERED_MAX = 100_000;
-/** An offset and a queue id fit into one safe integer. */
+/** Limits chosen so that an offset and a queue id together fit into one safe integer. */
 const [OFFSETS, QUEUE_IDS] = [2 ** 36, 2 ** 17];
 /** A measurement is reused for this time, because a scrape reads one metric after the other. */
 const VALID_MS = 1000;
@@ -62,7 +63,7 @@ type Step = Reader | undefined;
 interface Measurement {
   readonly lags: Lag[];
   readonly rest: Iterator<Step, void>;
-  /** The readers whose lags come next, and the load that they wait for. */
+  /** The readers to measure next, and the disk read that they wait for. */
   next: Reader[];
   load: Promise<void> | undefined;
   /** The time of its latest step. */
@@ -82,8 +83,8 @@ export class Lags {
   }
 
   /**
-   * Each lag is measured when it is first read, so that a scrape may pause between any two steps. A
-   * caller that does not wait for a promise blocks instead.
+   * Measures each lag on demand, so that a scrape may pause between any two steps. If the caller does
+   * not await a yielded promise, the next step blocks on the disk.
    */
   *all(): Generator<Lag | undefined | Promise<void>, void> {
     const measurement = this.#current();
@@ -94,7 +95,7 @@ export class Lags {
     }
   }
 
-  /** The number is known at the end of the measurement. Yields after each step until then. */
+  /** Finishes the measurement, yielding after each step, and returns the number of omitted groups. */
   *countGroupsLeftOut(): Generator<undefined | Promise<void>, number> {
     const measurement = this.#current();
     while (this.#measureNext(measurement)) yield* pausesOf(measurement);
@@ -132,7 +133,9 @@ export class Lags {
     return true;
   }
 
-  /** After a load, the store times are remembered. If the load has failed, the error is thrown now. */
+  /**
+   * Measures the next readers. After a load their store times are cached, or its error is thrown here.
+   */
   #measureAll(measurement: Measurement): void {
     const { clock, store } = this.#parts;
     const { load, next } = measurement;
@@ -150,7 +153,7 @@ export class Lags {
 
   *#measure(leaveOut: () => void): Generator<Step, void> {
     const { consumers, offsets } = this.#parts;
-    // A group may leave and join again between two steps, and a page must have each series once.
+    // Avoids duplicate series, because a group may leave and join again between two steps.
     const measured = new Set<string>();
     for (const group of consumers.all()) {
       const { name } = group;
@@ -222,7 +225,7 @@ export class Lags {
   }
 }
 
-/** Another scrape may begin the next load while this one waits. */
+/** Yields until no load is running. Another scrape may start a new load while this scrape waits. */
 function* pausesOf(measurement: Measurement): Generator<undefined | Promise<void>> {
   let load: Promise<void> | undefined;
   do yield (load = measurement.load);
@@ -231,7 +234,7 @@ function* pausesOf(measurement: Measurement): Generator<undefined | Promise<void
 
 function ignore(): void {}
 
-/** The names of both lists without repetitions. Neither list repeats a name of its own. */
+/** The union of two lists, each of which has no duplicates. */
 function* eachOnce(few: readonly string[], many: readonly string[]): Generator<string> {
   const seen = new Set(few);
   yield* few;
@@ -269,7 +272,6 @@ class StoreTimes {
     this.#store = store;
   }
 
-  /** Begins a measurement. */
   begin(): void {
     this.#readsLeft = READS_MAX;
     this.#older = new Map();

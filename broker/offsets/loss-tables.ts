@@ -1,10 +1,11 @@
 /**
- * What `lost-offsets.ts` must remember across restarts and masters: two tables of the metadata journal,
- * saved in `consumerOffset.json`. A group that has never lost its end or changed sites has no entry.
+ * The state of `lost-offsets.ts` that must survive restarts and failovers: two tables of the metadata
+ * journal, saved in `consumerOffset.json`. They are empty if the broker group has never lost the end of
+ * its log or changed sites.
  *
- * All tenants share one limit of positions. At the limit, the existing positions stay and no new
- * position is noted. Each connection of a consumer without a position begins at the loss. So one tenant
- * can cause repeats for another, but no skips.
+ * All tenants share one limit of positions. At the limit, no new position is recorded. A consumer
+ * without a position is moved back to the loss on each new connection. So one tenant can cause
+ * duplicates for another tenant, but no skipped messages.
  */
 import type { ConsumerOffsetTable, LossEntry, PositionEntry } from '../../protocol/bodies/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';

@@ -1,4 +1,4 @@
-/** Decides from which log offset on, and for how long, a master doubts the offsets of consumers. Pure. */
+/** Decides from which log offset on, and for how long, a master checks consumers' offsets. Pure. */
 import { generationOf, type LossEntry } from '../../protocol/bodies/mod.ts';
 
 /** Within a site, running consumers find the new master long before this time has passed. */
@@ -8,13 +8,13 @@ const WATCH_MS = 600_000;
 export interface LogLoss {
   readonly logEnd: number;
   readonly wallMs: number;
-  /** False if the takeover happened in an earlier process. */
+  /** False if the takeover happened before this broker last restarted. */
   readonly isNew: boolean;
 }
 
 export interface Takeover {
   readonly lastLoss: LogLoss | undefined;
-  /** The generation that this process has begun with the whole log of the other site. */
+  /** Set after a planned switchover in this process: the generation that began without any loss. */
   readonly switchedGeneration: number | undefined;
   readonly state: {
     readonly saved: {
@@ -26,9 +26,9 @@ export interface Takeover {
 }
 
 /**
- * A generation that the journal does not name counts as a promotion, because its first master may have
- * died before it could record it. Consumers may stay at the former primary, so the watch then lasts
- * until the first messages that they would skip have expired.
+ * A generation that is not in the journal counts as a promotion, because its first master may have died
+ * before it could record the generation. After a promotion, consumers may stay at the former primary.
+ * So the checks last until the first messages that those consumers would skip have expired.
  */
 export function lossAfter(
   before: LossEntry,
@@ -50,7 +50,7 @@ export function lossAfter(
   ].flatMap((watch) => (watch !== undefined && watch.untilMs > nowMs ? watch : []));
   if (watches.length === 0) return { generation };
   const logEnd = Math.min(...watches.map((watch) => watch.logEnd));
-  // An earlier clock may have been ahead.
+  // Cap the end time, because it may have been set by a clock that was ahead.
   const endsMs = watches.map((it) =>
     Math.min(it.untilMs, nowMs + Math.max(WATCH_MS, it.isPromotion ? retentionMs : 0)),
   );
@@ -61,7 +61,10 @@ export function lossAfter(
   };
 }
 
-/** Epochs are also large without sites: the terms of DLedger come from the clock. */
+/**
+ * Only sites have generations. A large epoch alone proves nothing, as DLedger terms come from the
+ * clock.
+ */
 function findGeneration(before: LossEntry, { epochs, state, switchedGeneration }: Takeover) {
   if (state.saved.siteName === undefined) return { generation: 0, isPromotion: false };
   const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));

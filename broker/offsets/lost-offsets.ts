@@ -5,9 +5,11 @@
  *
  * This file starts and ends the checks, for the time that `loss-watch.ts` decides. The rules are in:
  *
- * - `reader-checks.ts`: which offsets count. After a promotion, this applies to every pull and commit.
- * - `trusted-groups.ts`: after a loss within a site, it applies only until a group's first good pull.
- * - `saved-commits.ts`: what becomes of the commits from before the loss.
+ * - `reader-checks.ts`: which offsets are accepted. After a promotion, every pull and commit is
+ *   checked.
+ * - `trusted-groups.ts`: after a loss within a site, a group is checked only until its first valid
+ *   pull.
+ * - `saved-commits.ts`: how the commits from before the loss are corrected.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { LossEntry } from '../../protocol/bodies/mod.ts';
@@ -36,7 +38,7 @@ import { SavedCommits } from './saved-commits.ts';
 import { TrustedGroups } from './trusted-groups.ts';
 
 const HOUR_MS = 3_600_000;
-/** The checks slow pulls down, so they do not last for months. */
+/** Limits the checks if tiered storage keeps messages for months, because they slow pulls down. */
 const TIERED_WATCH_HOURS_MAX = 72;
 const TICK_MS = 10_000;
 /** Each table may have one entry per this much memory. An entry really needs about a tenth of it. */
@@ -70,7 +72,6 @@ interface Checks {
 }
 
 export class LostOffsets {
-  /** Port to `tier/`. */
   tieredEnds: TieredEnds | undefined;
   readonly #parts: LostOffsetsParts;
   readonly #warning: SampledWarning;
@@ -86,7 +87,7 @@ export class LostOffsets {
     return this.#checks !== undefined;
   }
 
-  /** Whether this is a slave whose master must see each reader. */
+  /** Whether this is a slave whose master is checking offsets, so that readers must go to the master. */
   get isMasterWatching(): boolean {
     const { clock, offsets } = this.#parts;
     const { watch } = offsets.lossTables.last;
@@ -118,7 +119,7 @@ export class LostOffsets {
     this.#checks = undefined;
   }
 
-  /** Call it first for each request that a proxy may send for a gRPC client's pulls and offsets. */
+  /** Records the gRPC client that a proxy names. Call it first for each pull or offset request. */
   noteClient(connection: ServerConnection, fields: WireFields): void {
     if (this.#checks === undefined) return;
     const clientId = fields[CLIENT_ID];
@@ -141,7 +142,7 @@ export class LostOffsets {
     this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
   }
 
-  /** How much of a commit counts. */
+  /** Returns `offset`, or a lower offset if committing it could skip messages. */
   limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
     const checks = this.#findChecks(place);
     if (checks === undefined) return offset;
@@ -152,8 +153,8 @@ export class LostOffsets {
   }
 
   /**
-   * A commit that was made at a slave. It may arrive after the group was set back, so only an
-   * accepted commit beyond the end shows that the group reads this log.
+   * Applies a commit that was made at a slave. It may arrive after the group was moved back. So it may
+   * pass the queue's end at the loss only if the group already has an accepted commit past that end.
    */
   commitFromSlave(place: GroupQueue, offset: number): void {
     const end = this.#findChecks(place)?.ends.atLoss(place) ?? offset;
@@ -179,12 +180,12 @@ export class LostOffsets {
     this.#checks?.readers.noteAnswer(place, connection, answer);
   }
 
-  /** Whether a lost message may also have had this offset. */
+  /** Whether this queue offset may have belonged to a lost message before. */
   isReused(queue: Queue, offset: number): boolean {
     return this.#checks !== undefined && offset >= this.#checks.ends.atLoss(queue);
   }
 
-  /** Whether a request that has found `message` by its log offset names a lost message instead. */
+  /** Whether a request meant a lost message, whose log offset now belongs to `message`. */
   isOtherMessage(message: DecodedRecord, ...ids: (string | undefined)[]): boolean {
     if (message.logOffset < (this.#checks?.watch.logEnd ?? Number.POSITIVE_INFINITY)) return false;
     const named = ids.filter((id) => id !== undefined && id !== '');
@@ -235,13 +236,16 @@ export class LostOffsets {
     const { clock, offsets } = this.#parts;
     readers.forgetClosed();
     ends.prepare();
-    // Messages expire by the wall clock.
+    // A promotion's checks end by the wall clock, because they last until messages expire.
     if (watch.isPromotion ? clock.wallMs() < watch.untilMs : clock.monotonicMs() < endMs) return;
     this.#save({ generation: offsets.lossTables.last.generation });
     this.stop();
   }
 
-  /** Tools read wherever a person wants. */
+  /**
+   * Undefined for tools and system topics, because a tool may read at any offset that a person asks
+   * for.
+   */
   #findChecks({ group, topic }: GroupQueue): Checks | undefined {
     if (this.#checks === undefined) return undefined;
     return group === TOOLS_GROUP || isSystemTopic(topic) ? undefined : this.#checks;

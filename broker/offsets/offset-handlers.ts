@@ -23,7 +23,7 @@ export interface OffsetParts {
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
   readonly lostOffsets: LostOffsets;
-  /** Port to `canary/`. Returns false if the commit is an ordinary one. */
+  /** `commit` returns false if the group has no canary, so that the commit is an ordinary one. */
   readonly canaryPulls: {
     commit(
       place: GroupQueue,
@@ -92,7 +92,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       lostOffsets.noteClient(connection, command.fields);
       const queue = findQueue(parts, header);
       if (queue !== undefined) lostOffsets.noteLookup(connection, header, { maySeek: true });
-      // As in RocketMQ, a queue for batches has no beginning before its first message.
+      // As in RocketMQ, the minimum offset of an empty queue for batches is -1.
       const isNew = queue?.topic.hasBatches === true && queue.maxOffset === 0;
       return store.whenLoaded(() => ({
         header: { offset: isNew ? -1 : (queue?.servedFrom ?? 0) },
@@ -127,13 +127,13 @@ function requireOffset(
   const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
   const committed = parts.offsets.find(topic, consumerGroup, queueId);
   if (committed !== undefined && committed >= 0) return committed;
-  // A client would repeat the whole queue, or start at its end and skip messages.
+  // Refuse while offsets are missing. Otherwise a client would repeat the queue or skip to its end.
   if (parts.isCatchingUp()) {
     throw new Failure('ServiceNotAvailable', 'This broker is catching up: ask the master');
   }
-  // If a group has no offset for a queue whose first message still exists, it starts there. The same
-  // holds for an empty queue: a client that asked for the end later would skip the messages that come
-  // in between. Otherwise the client decides where to start.
+  // A group without an offset starts at the queue's first message, if that still exists. It also starts
+  // at the beginning of an empty queue: if the client asked for the end later, it would skip the
+  // messages that arrive in between. In all other cases, the client decides where to start.
   const queue = setZeroIfNotFound === false ? undefined : findQueue(parts, header);
   if (queue !== undefined && (isYoung(queue) || isEmpty(parts, queue))) {
     return Math.max(0, queue.servedFrom);

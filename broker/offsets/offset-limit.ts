@@ -1,19 +1,19 @@
 /**
- * Bounds the memory for the progress of groups: their offsets, and the state of POP in each queue.
- * A group always goes on in the topics that it has read. `consumerGroupsMax` replaces this limit.
+ * Limits the memory for the progress of groups: their offsets, and the state of POP in each queue. A
+ * group is never refused in a topic that it has already read. `consumerGroupsMax` replaces this limit.
  */
 import { Failure, halvesOf, isRetryTopic } from '../../protocol/mod.ts';
 import { HEAP_IS_FULL } from '../metadata/heap-guard.ts';
 import type { RequireShare, TableLimitParts } from '../metadata/table-limit.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 
-/** With room for garbage. A queue's state of POP counts as one more offset. */
+/** Memory per offset, including garbage. The POP state of a queue counts as one more offset. */
 const MEMORY_PER_OFFSET = 2048;
 /** The statistics and metrics of a group in a topic count as this many offsets. */
 const READER_OFFSETS = 3;
 /** A group that pops from a topic may need a retry topic for it, which counts as this many offsets. */
 const RETRY_TOPIC_OFFSETS = 2;
-/** A group's topic with POP counts as at least this many offsets. This bounds the retry topics. */
+/** A popped topic counts as at least this many offsets per group, which limits the retry topics. */
 const POP_READER_OFFSETS_MIN = 16;
 /** Groups with few topics may exceed the limit by this factor. */
 const RESERVE_FACTOR = 1.125;
@@ -77,7 +77,7 @@ export class OffsetLimit {
         ? size
         : Math.max(size + RETRY_TOPIC_OFFSETS, POP_READER_OFFSETS_MIN - READER_OFFSETS - size);
     }
-    // POP commits its positions a moment after it has made them.
+    // Count POP's positions too, because they become committed offsets a moment later.
     return Math.max(this.#offsets.count(READER_OFFSETS), popped) + forPop;
   }
 

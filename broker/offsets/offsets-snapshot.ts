@@ -8,7 +8,6 @@
 
 type Queues = ReadonlyMap<number, number>;
 
-/** The entries that the table has now, to be read once, in later turns. */
 export function snapshotOfOffsets(
   table: ReadonlyMap<string, Queues>,
 ): Iterable<readonly [string, Queues]> {

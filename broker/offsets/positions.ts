@@ -1,6 +1,6 @@
 /**
- * A broadcasting consumer commits nothing. So the master notes its position: the offset of its last
- * pull that counted. The same is done for a group until its first commit. Pure.
+ * A broadcasting consumer commits nothing. So the master records its position: the offset of its last
+ * accepted pull. It does the same for a group until its first commit. The functions are pure.
  */
 import type { PositionEntry } from '../../protocol/bodies/mod.ts';
 
@@ -14,7 +14,7 @@ export function safeStartOf(
 ): number {
   const { next = 0, setBack } = position ?? {};
   const start = Math.min(offset, Math.max(next, endAtLoss));
-  // The offset in the file of a Java client never falls, so it may still be from the lost log.
+  // A Java client never lowers the offset in its local file, so that offset may predate the loss.
   return setBack !== undefined && start <= setBack.from ? Math.min(start, setBack.to) : start;
 }
 

@@ -5,7 +5,6 @@ import type { ConsumeQueue } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 
-/** The progress in one queue. */
 export interface Progress {
   readonly queue: ConsumeQueue;
   /** The offset after the last message. */
@@ -24,7 +23,7 @@ export interface Progress {
  */
 export type PoppedProgress = Omit<Progress, 'queue' | 'brokerOffset'>;
 
-/** Port to `pop/`, which depends on this folder and so cannot be imported here. */
+/** The part of `pop/` that is needed here. That folder depends on this one, so it cannot be imported. */
 export interface PopProgressPort {
   hasPopped(topic: string, group: string): boolean;
   findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined;

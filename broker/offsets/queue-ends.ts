@@ -1,4 +1,4 @@
-/** Where each queue ended at a loss. Below that end, an offset means the same message in both logs. */
+/** Where each queue ended when the log lost its end. Lower offsets still mean the same messages. */
 import { firstFrom, type QueueStore, searchQueue } from '../../store/mod.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Queue } from './group-queue.ts';
@@ -24,14 +24,14 @@ export class QueueEnds {
     this.#logEnd = logEnd;
   }
 
-  /** Call it from time to time: the log at the loss may be removed from the disk. */
+  /** Call it regularly, because the log at the point of the loss may move to tiered storage. */
   prepare(): void {
     if (this.#hasLeftDisk) this.#parts.tiered?.prepare(this.#logEnd);
   }
 
   /**
-   * The next offset of the queue at the loss. It is too low until that much of the log is confirmed,
-   * which causes only repeats. Throws `DiskError`.
+   * The queue's next offset at the time of the loss. The result is too low until that part of the log
+   * is confirmed, which only causes duplicates. Throws `DiskError`.
    */
   atLoss({ topic, queueId }: Queue): number {
     const { store, topics } = this.#parts;

@@ -1,14 +1,14 @@
 /**
- * The rule for a promotion. One member of a group may stay at the former primary while others work
- * here, so each reader (`readers.ts`) is checked by itself. An offset does not show which log it came
- * from. So a pull or a commit counts only up to the highest of:
+ * The offset checks after a promotion. One member of a group may stay at the former primary while
+ * others use this broker, so each reader (`readers.ts`) is checked separately. An offset does not show
+ * which log it came from. So the offset of a pull or a commit is accepted only up to the highest of:
  *
  * - the end that the queue had at the loss;
  * - the group's commit or, for a consumer that keeps its own offsets, its position (`positions.ts`);
- * - what this master has told the same reader.
+ * - the offsets that this master has given to the same reader.
  *
- * Only offsets that count become commits and positions, so no message before them was skipped.
- * What another member has pulled does not count: that member may end before it consumes the messages.
+ * Only accepted offsets become commits and positions, so no message before them was skipped. Another
+ * member's pulls are not considered, because that member may stop before it consumes the messages.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -23,7 +23,7 @@ import type { QueueEnds } from './queue-ends.ts';
 import { Readers } from './readers.ts';
 import type { SavedCommits } from './saved-commits.ts';
 
-/** A client that keeps its pulled messages when it is set back commits their offsets for a while. */
+/** A client that is moved back may keep its pulled messages, and commit their offsets for this long. */
 const STALE_COMMITS_MS = 30_000;
 
 interface ReaderChecksParts {
@@ -38,7 +38,7 @@ interface ReaderChecksParts {
   readonly isPromotion: boolean;
 }
 
-/** The answer to a pull whose offset does not count. */
+/** The answer to a pull whose offset is not accepted. */
 export interface SetBack {
   readonly status: 'OFFSET_RESET' | 'NO_MATCHED_MESSAGE';
   readonly from: number;
@@ -52,34 +52,36 @@ export interface PullAnswer {
   readonly isToSlave: boolean;
 }
 
-/** What a reader has last looked up in a queue. Programs also ask only to show their lag. */
+/** The offsets that a reader last looked up in a queue. A lookup does not mean that the reader moves. */
 export interface Lookups {
-  /** The reader may go to exactly these offsets. */
+  /** The reader may continue at exactly these offsets. */
   readonly end?: number;
   readonly byTime?: number;
-  /** The reader asked for the start, as RocketMQ's client does before each `seek`. It may go anywhere. */
+  /**
+   * Set if the reader asked for the queue's start, as before each `seek`. Any offset is then allowed.
+   */
   readonly maySeek?: true;
 }
 
-/** The pulls of one reader for a group in a queue, as long as they leave no gap. */
+/** An unbroken series of pulls by one reader, for one group and queue. */
 interface Reading {
   /** The offset of the last pull, and the highest offset allowed for the next pull. */
   last: number;
   next: number;
-  /** The reader was sent to a slave, and comes back with a higher offset. */
+  /** The reader was redirected to a slave, so it may come back with a higher offset. */
   isAtSlave?: boolean;
-  /** Where the reading began, while the consumer is unknown. */
+  /** The offset of the first pull, kept until the consumer is identified. */
   readonly uncheckedFrom?: number;
   readonly setBack?: SetBack;
   readonly staleUntilMs?: number;
 }
 
-/** What tells the progress of a consumer: its group's commit, the key of its position, or nothing. */
+/** The source of a consumer's progress: its group's commit, the key of its position, or none. */
 type Progress = number | string | undefined;
 
 interface Beginning {
   readonly connection: ServerConnection;
-  /** The offset to check. The reader has read from there to `offset`. */
+  /** The offset to check. The reader has read from `first` to `offset`. */
   readonly first: number;
   readonly offset: number;
   readonly progress: Progress;
@@ -113,7 +115,7 @@ export class ReaderChecks {
     this.#lookups.set(reader, key, { ...this.#lookups.find(reader, key), ...lookup });
   }
 
-  /** How much of a commit counts. */
+  /** Returns `offset`, or a lower offset if committing it could skip messages. */
   limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
     const { commits, ends } = this.#parts;
     const committed = commits.find(place) ?? 0;
@@ -122,7 +124,7 @@ export class ReaderChecks {
     return Math.min(offset, Math.max(committed, ends.atLoss(place)));
   }
 
-  /** Whether the reader was set back a moment ago, and may still commit its former offset. */
+  /** Whether the reader was just moved back, and may still commit its former offset. */
   mayBeStale(connection: ServerConnection, place: GroupQueue, offset: number): boolean {
     const { setBack, staleUntilMs = -Infinity } = this.#findReading(connection, place) ?? {};
     return offset <= (setBack?.from ?? 0) && this.#parts.clock.monotonicMs() < staleUntilMs;
@@ -197,13 +199,13 @@ export class ReaderChecks {
       ? first
       : this.#startOf(place, first, progress);
     if (to === first) return { last: offset, next: offset };
-    // A heartbeat or a commit will identify the reader. Until then, each new connection would repeat
-    // all.
+    // Check later, when a heartbeat or a commit has identified the reader. Otherwise each new
+    // connection would get all messages again.
     if (progress === undefined && offset <= ends.now(place)) {
       return { last: offset, next: offset, uncheckedFrom: first };
     }
     warning.raise({ topic, group, queueId, from: offset, to });
-    // After a reset, a client drops what it has pulled. Only a commit tells where that begins.
+    // `OFFSET_RESET` makes a client drop its pulled messages. That is safe only if there is a commit.
     const status = typeof progress === 'number' ? 'OFFSET_RESET' : 'NO_MATCHED_MESSAGE';
     const staleMs = isLite || status !== 'OFFSET_RESET' ? STALE_COMMITS_MS : 0;
     const setBack = { status, from: offset, to } as const;

@@ -1,13 +1,12 @@
 /**
- * Who reads over a connection. Usually the connection itself is the reader. But a load balancer may
- * spread the calls of a gRPC client over several proxies, which each name the client. Their connections
- * are one reader. It ends when all of them are closed, because the client may then be at another master.
- *
- * There is at most one entry for each connection.
+ * Identifies the reader behind a connection. Usually the connection itself is the reader. But a load
+ * balancer may spread the calls of a gRPC client over several proxies, which each name the client.
+ * Their connections are then one reader. That reader is forgotten when all its connections are closed,
+ * because the client may then have used another master. There is at most one entry for each connection.
  */
 import type { ServerConnection } from '../../remoting/mod.ts';
 
-/** A longer id is ignored. Proxies admit only shorter ones. */
+/** A longer client id is ignored. Proxies accept only shorter ids. */
 const ID_LENGTH_MAX = 1024;
 
 type Connection = Pick<ServerConnection, 'closed' | 'userName'>;

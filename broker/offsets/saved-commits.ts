@@ -1,6 +1,6 @@
 /**
- * Lowers the commits that were saved before a loss to the ends of their queues. The file of offsets
- * may be newer than the log, and a group may not run now.
+ * Lowers the commits from before a loss to the ends of their queues. The file of offsets may be newer
+ * than the log, and a group that is not running would not be corrected by its pulls.
  *
  * This takes many turns. So the checks read each commit through `find`, which corrects it first.
  */
@@ -17,7 +17,7 @@ import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import { type GroupQueue, keyOf } from './group-queue.ts';
 
-/** The check of a queue may open a file. */
+/** Small, because checking a queue may open a file. */
 const QUEUES_PER_SLICE = 16;
 
 interface SavedCommitsParts {
@@ -55,7 +55,7 @@ export class SavedCommits {
     if (this.#correction === undefined || this.#correction.done.has(keyOf(place))) return from;
     this.#correction.done.add(keyOf(place));
     const stored = topics.find(topic)?.stored;
-    // The offsets of a closed topic are about to change.
+    // Skip a closed topic, because its offsets are about to change.
     if (from === undefined || stored?.isClosed !== false) return from;
     const to = highestCommit(stored.queue(queueId), this.#correction.logEnd);
     if (from <= to || offsets.findReset(topic, group, queueId) !== undefined) return from;
@@ -77,7 +77,7 @@ export class SavedCommits {
   }
 }
 
-/** Like `QueueEnds.atLoss`, but errs on the high side: nearly all saved commits are right. */
+/** Like `QueueEnds.atLoss`, but returns the higher offset if in doubt: most saved commits are right. */
 function highestCommit(queue: ConsumeQueue, logEnd: number): number {
   try {
     const hasNoNewer = queue.minOffset === queue.maxOffset || queue.lastRecord < logEnd;

@@ -1,8 +1,8 @@
 /**
- * The rule for a loss within a site. No member of a group stays at the former master. So one good pull
- * shows that the group reads this log, and ends its checks in that queue.
+ * The offset checks after a loss within a site. No member of a group stays at the former master. So one
+ * valid pull shows that the group reads this log, and ends the group's checks in that queue.
  *
- * When the table is full, further groups stay checked.
+ * When the table is full, the checks of further groups do not end early.
  */
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import { type GroupQueue, keyOf } from './group-queue.ts';
@@ -31,7 +31,7 @@ export class TrustedGroups {
     if (this.#keys.has(keyOf(place))) return true;
     const { commits, ends, replication } = this.#parts;
     const committed = commits.find(place);
-    // An earlier process may have accepted a commit beyond the end.
+    // If the broker has restarted since the loss, a commit past the end may already have been accepted.
     const isFirst = replication.lastLoss?.isNew === true;
     if (committed !== undefined && (isFirst || committed <= ends.atLoss(place))) return false;
     this.#add(place);
@@ -41,7 +41,7 @@ export class TrustedGroups {
   noteGoodPull(place: GroupQueue): void {
     const { ends, offsets } = this.#parts;
     const reset = offsets.findReset(place.topic, place.group, place.queueId);
-    // After a reset into the common log, the next pull must show that the consumer has moved.
+    // After a reset to an offset before the loss, keep checking until a pull shows that it took effect.
     if (reset === undefined || reset > ends.atLoss(place)) this.#add(place);
   }
 

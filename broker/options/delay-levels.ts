@@ -26,8 +26,8 @@ export function delayLevelsOf(config: {
 }
 
 /**
- * When a message is due. The time in its queue entry has no checksum. So that time counts only if a
- * former delay of the level could explain it, and a damaged byte could not.
+ * When a message is due. The due time in the queue entry has no checksum. So it is used only if it
+ * looks like the result of an earlier setting of the delay, and not like a damaged byte.
  */
 export function dueTimeOf(entryMs: number, storeMs: number, delayMs: number): number {
   const recordMs = storeMs + delayMs;

@@ -43,7 +43,7 @@ type DledgerConfig = ConfigOf<typeof dledgerOptions>;
 
 export interface Peer {
   readonly id: string;
-  /** The peer's id as a slave. */
+  /** The broker id that the peer has while it is a slave. */
   readonly brokerId: number;
   readonly address: string;
   readonly place: Address;
@@ -88,7 +88,8 @@ export function checkDledger(
       'storePathDLedgerCommitLog has several folders; expected one, with the files of all',
     isUnknown(dLegerSelfId) &&
       `dLegerSelfId is "${dLegerSelfId}", which is not in dLegerPeers; expected one of its ids`,
-    // RocketMQ does not use `haListenPort` in this mode, so its files may give that port to a peer.
+    // Check for a clash: RocketMQ ignores `haListenPort` in this mode, so a peer may have the same
+    // port.
     peers.some(({ id, place }) => id === dLegerSelfId && place.port === config.haListenPort) &&
       `haListenPort is ${config.haListenPort}, as the port of ${dLegerSelfId} in dLegerPeers; expected a free port for copying the log`,
     listOf(preferredLeaderId).some(isUnknown) &&

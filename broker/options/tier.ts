@@ -1,8 +1,8 @@
-/** Options of tiered storage. RocketMQ's options begin with `tiered`, and are for another format. */
+/** Options of tiered storage. RocketMQ's own `tiered…` options are for another storage format. */
 import { integer, text } from '../../config/mod.ts';
 import { bucketOptions } from './backups.ts';
 
-/** No default, because a broker that has lost the option would remove months of messages. */
+/** There is no default, because a broker that lost the option would then remove months of messages. */
 const NOT_SET = -1;
 const MIB = 1024 * 1024;
 

@@ -2,7 +2,7 @@
 import { Cron } from 'croner';
 
 const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)$/i;
-/** The library also takes a single date, and `?` for the time at which it was called. */
+/** Stricter than the cron library, which also accepts a single date, and `?` for the current time. */
 const FIELDS = /^(?:@[a-z]+|[\w*,/#-]+(?: +[\w*,/#-]+){4,5})$/;
 
 /** Undefined unless `text` is an RFC 3339 time, which has a zone. The seconds may be left out. */
@@ -10,7 +10,7 @@ export function parseTime(text: string): number | undefined {
   const [, day] = TIME.exec(text) ?? [];
   const timeMs = Date.parse(text.toUpperCase());
   if (day === undefined || Number.isNaN(timeMs)) return undefined;
-  // `Date` accepts 30 February as a day in March.
+  // Check the day, because `Date` accepts 30 February as a day in March.
   return new Date(day).toISOString().startsWith(day) ? timeMs : undefined;
 }
 

@@ -83,7 +83,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
   };
 }
 
-/** For the offset after the last message, RocketMQ accepts an acknowledgement but no change. */
+/** Checks the request. At the queue's end offset, RocketMQ accepts an ack but no change of time. */
 function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
   const { consumerGroup, offset, queueId } = header;
   const topic = storedTopicOf(header);
@@ -113,7 +113,7 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
   return { queue, startOffset, popMs, reviveQueueId };
 }
 
-/** The queue's start, or 0 if that makes no difference for `offset` or needs a read from disk. */
+/** The queue's minimum offset; 0 if it does not matter for `offset`, or would need a disk read. */
 function findStart(parts: PopParts, queue: ConsumeQueue, offset: number): number {
   const isInLog = queue.isInMemory(queue.maxOffset) && offset >= queue.minOffset;
   return isInLog && offset < queue.maxOffset ? 0 : loadStart(parts, queue);
@@ -125,12 +125,12 @@ function loadStart({ store }: PopParts, queue: ConsumeQueue): number {
   return start === LOADING ? 0 : start;
 }
 
-/** A client that does not know the second format of retry topics names the topic that it has popped. */
+/** The topic that holds the message. Clients that predate `%RETRY%group+topic` name the popped topic. */
 function storedTopicOf({ consumerGroup, extraInfo, topic }: OneMessage): string {
   return findPopHandle(extraInfo)?.retry === 2 ? realTopicOf(topic, consumerGroup, 2) : topic;
 }
 
-/** A proxy acknowledges with its own rights, and a receipt handle can lead to another group's retries. */
+/** Refuses another group's retry topic. A forged receipt handle could name it, with a proxy's rights. */
 function requireOwnRetries({ config, offsets }: PopParts, topic: string, group: string): void {
   if (!config.authorizationEnabled || !isRetryTopic(topic) || offsets.isReading(topic, group)) {
     return;
@@ -160,7 +160,8 @@ function acknowledge(
     const [first] = unackedOf(lock);
     if (first === undefined) state.move(queue, Math.max(...offsetsOf(lock)) + 1);
     else state.move(queue, first, lock);
-    // The lock ends early only if all its messages are acknowledged, or if they have different times.
+    // Wake the group if the lock may end earlier: all is acknowledged, or messages have their own
+    // times.
     if (first === undefined || lock.ot !== undefined) polls.wakeGroup(queue.topic, queue.group);
   }
 }
@@ -193,7 +194,7 @@ function changeCheckpoint(
   return { popTime: popMs, invisibleTime, reviveQid: reviveQueueId };
 }
 
-/** The pop time stays, because acknowledgements find the lock by it. */
+/** Keeps the pop time, because acknowledgements identify the lock by that time. */
 function changeLock(
   { parts, polls }: PopService,
   state: PopState,
@@ -212,7 +213,7 @@ function changeLock(
   };
 }
 
-/** A late acknowledgement gets the code of a late send. */
+/** An acknowledgement that is not flushed or replicated in time gets the same code as such a send. */
 function lateAck({ store }: PopParts): () => Failure {
   const { appendedEnd } = store;
   return () =>

@@ -95,7 +95,7 @@ function askingOf(
   };
 }
 
-/** The queues on all brokers, sorted. A static topic's queues all have one placeholder as broker. */
+/** The queues on all brokers, sorted. The queues of a static topic have a placeholder broker name. */
 function readableQueues(topic: string, route: TopicRouteData): MessageQueue[] {
   const queuesOn = (brokerName: string, length: number): MessageQueue[] =>
     Array.from({ length }, (_, queueId) => ({ brokerName, queueId, topic }));

@@ -1,10 +1,11 @@
 /**
- * Writes the state in RocketMQ's formats, shortly after the journal: revive notes, committed
- * offsets and order locks. Tools and pull consumers read the offsets, and a Java broker can take
- * over from all three. A pop that is acknowledged before the next round needs no note.
+ * Exports the state of POP in RocketMQ's formats, shortly after the journal has it: revive notes (see
+ * `revive-notes.ts`), committed offsets and order locks. Tools and pull consumers read the offsets, and
+ * a Java broker can take over from all three. A pop that is acknowledged before the next round needs no
+ * note.
  *
- * Invariant: an offset is committed only when the notes and retry messages before it are on disk
- * and confirmed. So a round begins in a turn in which no note and no position is missing.
+ * Invariant: an offset is committed only when the notes and retry messages before it are on disk and
+ * confirmed. So a round begins only in a turn in which all notes are stored and all positions are read.
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP, reviveTopic } from '../../protocol/mod.ts';
@@ -23,7 +24,7 @@ interface Position {
   readonly lock: OrderInfo | undefined;
 }
 
-/** The last note of each revive queue. All checkpoints up to there are visible by `visibleMs`. */
+/** The offset of the last note in each revive queue. Their checkpoints all expire by `visibleMs`. */
 interface Arrived {
   readonly last: readonly (readonly [queueId: number, offset: number])[];
   readonly visibleMs: number;
@@ -32,9 +33,9 @@ interface Arrived {
 /** What may be committed when the log is safe up to `logEnd`. */
 interface Round {
   readonly logEnd: number;
-  /** The end of the journal's records that lead to the positions. */
+  /** The journal offset after the records on which `positions` are based. */
   readonly positionsEnd: number;
-  /** After `positionsEnd` if the positions need several slices. */
+  /** Higher than `positionsEnd` if reading the positions took several slices. */
   readonly journalEnd: number;
   readonly positions: ReadonlyMap<GroupQueue, Position>;
   readonly revived: Arrived['last'];
@@ -46,7 +47,7 @@ export class Export {
   readonly #journal: Journal;
   readonly #reviveTopic: string;
   #round: Round | undefined;
-  /** The positions for the next round. A queue that moves again is read again. */
+  /** The positions for the next round. If a queue's position changes again, it is read again. */
   #positions = new Map<GroupQueue, Position>();
   #arrived: Arrived | undefined;
 
@@ -86,8 +87,7 @@ export class Export {
       mayBegin ? Math.ceil(moved.size / ITEMS_PER_SLICE) : 1,
       1,
     );
-    // Each slice leaves only as much as the remaining slices can do, so the loop ends even under
-    // load.
+    // Each slice leaves only what the later slices can handle, so the loop ends even under load.
     for (let later = slices - 1; later >= 0; later--) {
       const isNoted = this.#storeNotes(later * NOTES_PER_SLICE);
       if (this.#journal.hasWork) this.#journal.write();
@@ -98,7 +98,7 @@ export class Export {
     if (mayBegin) this.#beginRound();
   }
 
-  /** Checkpoints come first: a change of the invisible time is a new checkpoint and an acknowledgement. */
+  /** Stores checkpoints before acks, because a change of the invisible time consists of one of each. */
   #storeNotes(leftMax: number): boolean {
     const { acked, added } = this.#state.unexported;
     for (const checkpoints of [added, acked]) {
@@ -125,7 +125,7 @@ export class Export {
     const { store } = this.#parts;
     const positions = this.#positions;
     const positionsEnd = journalQueue(store).nextOffset;
-    // While only some positions are committed, the journal must not look exported.
+    // Append a record, so that the journal does not look exported while only some positions are.
     if (positions.size >= ITEMS_PER_SLICE && !this.#journal.write()) return;
     const revived = this.#takeRevived();
     if (positions.size + revived.length === 0 && isJournalExported(this.#parts)) return;
@@ -139,7 +139,7 @@ export class Export {
     };
   }
 
-  /** How far the revive queues have only finished checkpoints, if that has changed. */
+  /** The new offsets up to which the revive queues hold only finished checkpoints. */
   #takeRevived(): Arrived['last'] {
     const { clock, config, offsets, store } = this.#parts;
     const committed = offsets.queues(this.#reviveTopic, REVIVE_GROUP);
@@ -160,7 +160,8 @@ export class Export {
 
   *#commit({ journalEnd, positions, positionsEnd, revived }: Round): Slices {
     const { offsets } = this.#parts;
-    // A slave may copy the offsets in a pause, so it must learn first which records the offsets need.
+    // Commit the journal offset first: a slave that copies offsets during a pause needs it to be
+    // current.
     if (positionsEnd < journalEnd) this.#commitJournal(positionsEnd);
     yield* visitInSlices(positions.values(), (position) => this.#commitPosition(position));
     for (const [queueId, offset] of revived) {
@@ -183,9 +184,9 @@ export class Export {
   }
 
   /**
-   * This offset tells slaves how much of the log they need before they may copy the offsets. It
-   * names the last record and not the next one, so an operator that cannot count pops never sees
-   * the journal as drained.
+   * Commits the journal offset, which tells slaves how much of the log they need before they may copy
+   * the offsets. It is the offset of the last record, not of the next record. So an operator version
+   * that cannot count pops never sees the journal as drained.
    */
   #commitJournal(end: number): void {
     this.#parts.offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, end - 1);

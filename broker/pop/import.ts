@@ -40,7 +40,7 @@ export function areNotesInRepair({ config, store }: PopParts): boolean {
     .some(({ damagedFrom, damagedEnd }) => damagedFrom < damagedEnd);
 }
 
-/** Whether there are notes that the journal does not know. */
+/** Whether there are revive notes from a Java broker, which the journal does not include. */
 export function* hasForeignNotes(parts: PopParts, notesEnd: number): Generator<void, boolean> {
   const { store } = parts;
   const queue = store.topic(TIMER_TOPIC).queue(0);
@@ -55,7 +55,7 @@ export function* hasForeignNotes(parts: PopParts, notesEnd: number): Generator<v
   }
   const reader = new MessageReader(store);
   for (const _ of arrivedNotes(parts, reader)) {
-    // Only RocketMQ stores notes without the timer.
+    // A note that did not pass through the timer can only be from RocketMQ.
     if (!reader.properties.has(PROPERTY.TIMER_OUT_MS)) return true;
     yield;
   }
@@ -69,7 +69,7 @@ export function* importNotes(
 ): Generator<'pause' | void> {
   const reader = new MessageReader(parts.store);
   const pending = new Set<Checkpoint>();
-  // Checkpoints first, because their acknowledgements may be found before them.
+  // Read all checkpoints first, because an acknowledgement may be found before its checkpoint.
   for (const tags of [['ck'], ['ack', 'bAck']]) {
     for (const message of pendingNotes(parts, reader, waiting)) {
       const isWanted =
@@ -84,7 +84,7 @@ export function* importNotes(
 }
 
 export function* importPositions(parts: PopParts, state: PopState): Slices {
-  // If the export was complete, a lower offset means a reset. Otherwise the offset may only be older.
+  // After a complete export, a lower offset means a reset. Otherwise the offset may just be outdated.
   const isExported = isJournalExported(parts);
   yield* visitInSlices(state.queues(), (queue) => {
     const committed = parts.offsets.find(queue.topic, queue.group, queue.queueId);
@@ -97,7 +97,7 @@ export function* importLocks({ offsets, orders, topics }: PopParts, state: PopSt
   const adopt = (queue: GroupQueue, lock: OrderInfo): void => {
     const next = queue.next ?? offsets.find(queue.topic, queue.group, queue.queueId) ?? 0;
     const [first = -1] = unackedOf(lock);
-    // The position stays: the lock may be from before a reset, and then it only delays the group.
+    // Take the lock, but keep the position. A lock from before a reset then only delays the group.
     if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0)) state.move(queue, next, lock);
   };
   yield* visitInSlices(
@@ -113,7 +113,7 @@ export function* importLocks({ offsets, orders, topics }: PopParts, state: PopSt
   );
 }
 
-/** Searches in the order in which notes travel, so none is missed. Yields undefined to end a step. */
+/** Searches in the order in which notes move between topics, to miss none. Undefined ends a step. */
 function* pendingNotes(
   parts: PopParts,
   reader: MessageReader,
@@ -204,7 +204,7 @@ function offsetsOf({ isCheckpoint, ao = -1, aol, d, n = 0, so }: FoundNote): rea
   return Array.from({ length }, (_, index) => so + (d?.[index] ?? index));
 }
 
-/** RocketMQ writes no note when it revives a checkpoint. It only moves its offset past the checkpoint. */
+/** Finishes the checkpoints that RocketMQ has revived. It writes no note then, and only commits. */
 function* finishRevived(
   state: PopState,
   pending: ReadonlySet<Checkpoint>,

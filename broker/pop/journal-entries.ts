@@ -1,7 +1,7 @@
 /**
- * Turns the state into entries of the journal and back. A checkpoint is a row of numbers: start
- * offset, pop time, invisible time, revive queue, acknowledged bits, the same according to its revive
- * notes (-1 if it has none), then the distance of each message from the start offset.
+ * Converts the state to journal entries and back. A checkpoint is a row of numbers: start offset, pop
+ * time, invisible time, revive queue, acknowledged bits, the acknowledged bits in its revive notes (-1
+ * if it has no notes), then the distance of each message from the start offset.
  */
 import type { OrderInfo, PopJournalEntry, VersionAhead } from '../../protocol/bodies/mod.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';

@@ -4,7 +4,7 @@
  *
  * Every prefix of the journal is a state that loses no message: new checkpoints are written before
  * acknowledgements, and both before positions. From time to time the whole state is written again, a
- * part in each turn, which bounds what a start has to read and what retention has to keep.
+ * part in each turn. That limits what a starting broker must read, and what retention must keep.
  */
 import { type PopJournalRecord, popJournalRecord } from '../../protocol/bodies/mod.ts';
 import {
@@ -25,7 +25,7 @@ import type { PopParts } from './parts.ts';
 import { GroupQueue, type PopState } from './state.ts';
 
 const ITEMS_PER_RECORD = 256;
-/** The state is written again after this many changes plus three times its size, or after this time. */
+/** The state is rewritten after this many changes plus three times its size, or after `REWRITE_MS`. */
 const REWRITE_CHANGES = 10_000;
 const REWRITE_MS = 600_000;
 
@@ -90,13 +90,12 @@ export class Journal {
     return this.#rewrite !== undefined || this.hasUnsaved;
   }
 
-  /** The offset of the first record to apply. Needs `hasSoundEnd`. */
+  /** The offset of the first record to apply. Call it only if `hasSoundEnd` is true. */
   begin(): number {
     this.#from = findLastRecord(this.#parts.store)?.from ?? 0;
     return this.#from;
   }
 
-  /** See `ReadTable`. */
   apply({ body, queueOffset }: DecodedRecord): number | Slices {
     const record = decodeOwn(popJournalRecord, body);
     if (record === undefined) return 0;
@@ -106,7 +105,7 @@ export class Journal {
       items += Math.max(1, entry.checkpoints.length);
     }
     this.#clearUnsaved();
-    // This removes finished checkpoints from the heap, which a new master would do in one step.
+    // Reading `firstDue` drops finished checkpoints, so that a new master need not drop all at once.
     void this.#state.firstDue;
     this.#changesLeft -= items;
     this.notesEnd = record.notesEnd;
@@ -114,7 +113,9 @@ export class Journal {
     return record.from > this.#from ? this.#forgetBefore(record.from) : 2 * items;
   }
 
-  /** A rewrite is complete. What the rewrite has not named is no longer in the master's state. */
+  /**
+   * After a complete rewrite, removes what the rewrite did not list, because the master has dropped it.
+   */
   *#forgetBefore(from: number): Slices {
     const state = this.#state;
     yield* visitInSlices(state.checkpoints(), (checkpoint) => {
@@ -157,9 +158,9 @@ export class Journal {
   }
 
   /**
-   * Begins to write the whole state again if the journal has become long or old. What changes in a
-   * pause is written after `from`, and what is popped then is kept by `keepMessage`. So the rewrite
-   * misses nothing. The rewrite has no effect if it is abandoned before all queues are listed.
+   * Starts to rewrite the whole state if the journal has become long or old. The rewrite misses nothing
+   * that happens during its pauses: changes are written after `from`, and `keepMessage` protects popped
+   * messages. The rewrite has no effect if it is abandoned before all queues are listed.
    */
   *shorten(): Slices {
     const { clock, schedule, store } = this.#parts;
@@ -217,7 +218,7 @@ export class Journal {
     for (; first + ITEMS_PER_RECORD < items.length; first += ITEMS_PER_RECORD) {
       if (!this.#append(before, items.slice(first, first + ITEMS_PER_RECORD))) return false;
     }
-    // Only the last record may say that something is complete.
+    // Only the last record of a rewrite may mark the rewrite as complete.
     const { from, neededFrom } =
       rewrite?.rest.length === 0
         ? { from: rewrite.from, neededFrom: this.#neededAfterRewrite }
@@ -234,7 +235,7 @@ export class Journal {
     return true;
   }
 
-  /** The changes and the next part of a rewrite, in the order in which they are safe. */
+  /** The changes and the next part of a rewrite, ordered so that no prefix loses a message. */
   #itemsToWrite(): Item[] {
     const { added, changed, moved } = this.#state.unsaved;
     for (const item of this.#rewrite?.rest.splice(-ITEMS_PER_RECORD) ?? []) {
@@ -258,7 +259,7 @@ export class Journal {
     const json = `{"from":${from},"neededFrom":${neededFrom},"notesEnd":${notesEnd},"entries":${formatEntries(items)}}`;
     const record = ownRecord(this.#parts, topic, Buffer.from(json));
     if (storeMessage(intake, record) !== 'stored') return false;
-    // The append may have caused a failed write, which lost messages that this record relies on.
+    // Undo the append if it caused a failed write, which lost messages that this record relies on.
     if (this.#isClosed) intake.rollBack(intake.output.logOffset);
     return !this.#isClosed;
   }

@@ -14,8 +14,8 @@ export interface OrderedPop {
 }
 
 /**
- * The lock after `offsets` were popped. Messages of the former lock count one more delivery, unless
- * they were suspended.
+ * The lock after `offsets` were popped. The delivery count of each message in the former lock is
+ * increased, unless the message was suspended.
  */
 export function lockAfterPop(
   former: OrderInfo | undefined,
@@ -44,7 +44,7 @@ export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boole
   return { ...lock, cm: (lock.cm | bitsOf(offsetsOf(lock), isAcked)) >>> 0 };
 }
 
-/** A suspended message holds back later messages, so their next delivery is no retry either. */
+/** If a message is suspended, the next delivery of the messages after it is not a retry either. */
 export function lockAfterChange(
   lock: OrderInfo,
   offset: number,
@@ -56,7 +56,7 @@ export function lockAfterChange(
   return { ...lock, ot: new Map(lock.ot).set(offset, visibleMs), sp: sp === 0 ? undefined : sp };
 }
 
-/** A consumer repeats its attempt id if it got no answer. It then gets the same messages again. */
+/** Whether a consumer repeats a pop whose answer it missed. It then gets the same messages again. */
 export function isSameAttempt(lock: OrderInfo | undefined, attemptId: string | undefined): boolean {
   return attemptId !== undefined && lock?.a === attemptId;
 }
@@ -70,7 +70,7 @@ export function lockedUntilMs(lock: OrderInfo): number {
 
 export function offsetsOf({ o }: OrderInfo): number[] {
   const [first = 0] = o;
-  // Only a damaged file has more offsets.
+  // Limit the count, because a damaged file may have more offsets than one pop can take.
   return o
     .slice(0, POP_MESSAGES_MAX)
     .map((distance, index) => (index === 0 ? first : first + distance));

@@ -29,7 +29,6 @@ export interface PopParts {
   readonly random: Random;
   readonly config: BrokerConfig;
   readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };
-  /** The address of this broker. */
   readonly host: Host;
   readonly store: QueueStore & DeliveryStore;
   readonly intake: Intake;
@@ -49,6 +48,6 @@ export interface PopParts {
   readonly admission: Pick<Admission, 'whyUnsafe'>;
   readonly delivered: Pick<DeliveryCounts, 'pulled' | 'spans'>;
   readonly logTables: LogTables;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
 }

@@ -1,7 +1,7 @@
 /**
- * What wakes held pops and notifications (`clients/held-requests.ts`): they are in one line for each
- * group and topic. A line wakes when its topic or a retry topic grows, or when an order lock ends. The
- * options `popPollingSize` and `maxPopPollingSize` bound the lines.
+ * Wakes held pops and notifications (`clients/held-requests.ts`). They wait in one list, a `Line`, for
+ * each group and topic. A list is woken when its topic or a retry topic gets messages, or when an order
+ * lock ends. The options `popPollingSize` and `maxPopPollingSize` limit the lists.
  */
 import { realTopicOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -17,16 +17,15 @@ export interface Poll {
   readonly topic: string;
   readonly group: string;
   readonly queueId: number;
-  /** If one poll of a line finds nothing, the other polls of the same kind find nothing either. */
+  /** If one poll in a list finds nothing, the other polls of the same kind are not tried. */
   readonly kind: string;
-  /** That holds only among polls of one version, which can change with the group's canary. */
+  /** Canary and stable polls count as different kinds. The result can change with the canary rule. */
   isCanary(): boolean;
   readonly connection: ServerConnection;
   readonly filter: FilterKind;
   readonly filterLength: number;
   /**
-   * Searches again. If the poll continues: the milliseconds until the next search without a
-   * wake-up.
+   * Searches again. If the poll keeps waiting, returns the milliseconds until it should search again.
    */
   attempt(): 'ended' | number;
   /** Ends the poll without messages. */
@@ -47,7 +46,7 @@ interface Line {
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }
 
-/** Locks end by the wall clock, which may be changed meanwhile. */
+/** Longest sleep until a lock ends, because locks use the wall clock, which may be changed. */
 const ALARM_MS_MAX = 1000;
 /** The memory of a poll without its filter. */
 const POLL_BYTES = 2048;
@@ -99,18 +98,18 @@ export class Polls {
     for (const line of this.#byTopic.get(topic) ?? []) if (line.group === group) this.#wake(line);
   }
 
-  /** Wakes some lines at once, and the other lines in the next turns. */
+  /** Wakes some polls at once, and the others in the next turns. */
   wakeAll(): void {
     this.#mustWakeAll = true;
     this.#waking.start(this.#wakeInSlices());
   }
 
-  /** For a stop, which closes the connections next. */
+  /** Used when the broker stops, because the connections are closed right afterwards. */
   wakeAllAtOnce(): void {
     for (const line of this.#lines.values()) this.#wake(line);
   }
 
-  /** A call of `wakeAll` in a pause causes another pass, for the lines that were already visited. */
+  /** If `wakeAll` is called during a pause, another pass follows for the polls already visited. */
   *#wakeInSlices(): Slices {
     while (this.#mustWakeAll) {
       this.#mustWakeAll = false;

@@ -96,11 +96,11 @@ export function queueOffsetsOf(records: Buffer): number[] {
   for (let at = 0; at < records.length; at += readInt(records, at + RECORD.size)) {
     offsets.push(readLong(records, at + RECORD.queueOffset));
   }
-  // The checkpoint keeps this array, and a copy has no spare capacity.
+  // Return a copy, which has no spare capacity, because the checkpoint keeps this array.
   return offsets.slice();
 }
 
-/** How often each message was delivered before, then the lowest count, which old clients use. */
+/** How often each message was delivered before, followed by the lowest count, for old clients. */
 function countsOf({ o, oc = new Map<number, number>() }: OrderInfo, queueId: number): string[] {
   const lowest = oc.size < o.length ? 0 : Math.min(...oc.values());
   return [
@@ -110,8 +110,8 @@ function countsOf({ o, oc = new Map<number, number>() }: OrderInfo, queueId: num
 }
 
 /**
- * Consumers see retried messages under the topic that they asked for. The receipt handle says where
- * they are stored.
+ * Rewrites retried messages to show the topic that the consumer asked for. The receipt handle says in
+ * which topic they are stored.
  */
 function asOriginals(records: Buffer, topic: string, handle: Omit<PopHandle, 'offset'>): Buffer {
   const list = new PropertyList();
@@ -120,8 +120,7 @@ function asOriginals(records: Buffer, topic: string, handle: Omit<PopHandle, 'of
     const properties = list
       .set(PROPERTY.POP_CHECK_POINT, formatPopHandle({ ...handle, offset: record.queueOffset }))
       .bytes();
-    // Without room for the receipt handle, the message keeps its retry topic; clients derive the
-    // handle from that.
+    // If the receipt handle does not fit, the message keeps its retry topic. Clients derive the handle.
     return encodeRecord(
       properties.length > PROPERTIES_BYTES_MAX ? record : { ...record, topic, properties },
     );

@@ -44,7 +44,7 @@ interface Polling extends Pick<Request<Table, Names>, 'connection'> {
   };
 }
 
-/** Even a request that does not want to wait for new messages waits this long for a load. */
+/** A request waits this long for a read from disk, even if it does not wait for new messages. */
 const LOAD_WAIT_MS = 1000;
 const INIT_MODE_MIN = 0;
 /** If more than this is waiting to be sent to a client, each of its pops gets only one message. */
@@ -54,7 +54,7 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
   return {
     POP_MESSAGE: (request) => {
       if (isOneway(request.command)) return NO_ANSWER;
-      // The request is served later, perhaps after requests of other users.
+      // Read the user now. By the time the request is served, the connection may have another user.
       const { userName } = request.connection;
       return pop.serve(request.connection, () =>
         poll(pop, request, popSearch(pop, request, userName)),
@@ -163,7 +163,8 @@ function notificationSearch(
       const { state } = pop.requireSession();
       const { againMs, batches, loading } = new Selection(pop, state, options, this.loading);
       this.loading = loading;
-      // A search that has given up would give up at the same place again.
+      // If the search gave up early, report messages, because it would give up at the same offset
+      // again.
       return batches.length === 0 && againMs > 0
         ? againMs
         : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
@@ -231,7 +232,7 @@ function poll<T>(
     return 'ended';
   };
   const { exp = '', expType } = header;
-  // A pop moves its group past the messages that its filter refuses. A notification does not.
+  // A notification's kind includes its filter. Unlike a pop, it does not skip filtered messages.
   const kind = `${name} ${queueId} ${order} ${waitMs > pollMs}${name === 'NOTIFICATION' ? ` ${expType} ${exp}` : ''}`;
   const filterLength = exp.length;
   const isSql = expType === 'SQL92';

@@ -1,6 +1,6 @@
 /**
- * POP as the rest of the broker sees it. A master loads the state when it finds traces of POP in its
- * store, or at the first request; a broker without POP consumers has no timers.
+ * POP as the rest of the broker sees it. A master loads the state if its store has POP data, or else at
+ * the first request. A broker without POP consumers runs no timers for POP.
  */
 
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
@@ -27,7 +27,7 @@ import { type GroupQueue, type PopState, READERS_PER_SLICE } from './state.ts';
 
 const LOAD_STEPS_PER_TURN = 32;
 const LOAD_PAUSE_MS = 10;
-/** How long requests wait for the state, and how long a failed load waits for its repetition. */
+/** How long requests wait for the state, and how long to wait before a failed load is retried. */
 const LOAD_WAIT_MS = 2000;
 
 export class PopService implements LogTable {
@@ -37,11 +37,11 @@ export class PopService implements LogTable {
   readonly #reviveTopic: string;
   readonly #answers: Answers;
   readonly #reader: TableReader;
-  /** The session that the reader fills, until this broker, as master, takes it over. */
+  /** The session that the journal's reader fills. This broker takes it over when it is master. */
   #next: Session;
   #isTaken = false;
   #session: Session | undefined;
-  /** Set while the state is loaded: the timer of the next step. */
+  /** The timer of the next loading step; set only while the state is being loaded. */
   #loading: Timer | undefined;
   #loaded: PromiseWithResolvers<void> | undefined;
   /** Resets and deletions that wait for the state. */
@@ -132,7 +132,7 @@ export class PopService implements LogTable {
     for (const change of this.#deferred.splice(0)) change();
   }
 
-  /** On a configured slave: whether it serves pops, because its master is down. */
+  /** Turns on or off that a configured slave serves pops while its master is down. */
   standIn(isWanted: boolean): void {
     if (isWanted) this.#standIn ??= new StandIn(this.parts);
     if (isWanted || this.#standIn === undefined) return;
@@ -141,7 +141,7 @@ export class PopService implements LogTable {
     this.polls.wakeAll();
   }
 
-  /** For a clean stop: ends waiting pops. Call it until it returns true. */
+  /** Ends waiting pops when the broker stops cleanly. Call it until it returns true. */
   finish(): boolean {
     this.polls.wakeAllAtOnce();
     return this.#session?.finish() ?? true;
@@ -157,7 +157,7 @@ export class PopService implements LogTable {
     else if (topic.name === this.#reviveTopic) this.#load();
   }
 
-  /** The log has lost records, so the state may be ahead of it. */
+  /** Call it when the log has lost records, because the state may then be ahead of the log. */
   onLost(): void {
     this.standIn(false);
     if (!this.#isTaken) return;
@@ -165,7 +165,7 @@ export class PopService implements LogTable {
     this.#load();
   }
 
-  /** Log offset of the oldest message that is needed, on slaves too; or infinite. */
+  /** Log offset of the oldest message that POP needs, or infinity. This also works on a slave. */
   neededFrom(): number {
     const { store } = this.parts;
     if (this.parts.timers === undefined) return Number.POSITIVE_INFINITY;
@@ -174,7 +174,7 @@ export class PopService implements LogTable {
     return Math.min(saved, this.#session?.journal.neededFrom ?? saved);
   }
 
-  /** Runs a request with the state: at once if it is loaded. */
+  /** Runs a request at once if the state is loaded, and otherwise after loading it. */
   serve<T>(
     connection: ServerConnection,
     request: (session: ServedSession) => T | Promise<T>,
@@ -264,7 +264,7 @@ export class PopService implements LogTable {
         for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value === undefined; count++) {
           step = steps.next();
         }
-        // A failed write has begun another load.
+        // A failed write has started another load, which replaces this one.
         if (this.#loading !== timer) return;
         if (step.done === true) this.#begin(this.#next);
         else if (step.value === 'wait') this.#loading = clock.after(LOAD_PAUSE_MS, loadOn);
@@ -281,15 +281,15 @@ export class PopService implements LogTable {
 
   *#takeState(): Steps {
     const { offsets, store } = this.parts;
-    // Offsets that are committed during the load must count as changed. An offset that is committed
-    // before its slice is copied counts as committed before the load; resets wait for the state anyway.
+    // Copy the offsets, to detect commits during the load. A commit that comes before its slice is
+    // copied counts as made before the load. Resets are not affected, because they wait for the state.
     const committed = new Map<string, ReadonlyMap<number, number>>();
     yield* visitInSlices(
       offsets.toBody().offsetTable,
       ([key, queues]) => committed.set(key, new Map(queues)),
       READERS_PER_SLICE,
     );
-    // Queues show only confirmed messages, but all that a master has in its log counts.
+    // Wait until the whole log is confirmed, because queues show only confirmed messages.
     const { writtenEnd } = store;
     while (store.confirmOffset < writtenEnd) yield 'wait';
     this.#reader.readSlice();
@@ -317,7 +317,7 @@ export class PopService implements LogTable {
     }
     this.#session = undefined;
     this.#endWait();
-    // Without a session, the polls are refused.
+    // Wake the polls, so that they are refused now that there is no session.
     this.polls.wakeAll();
   }
 

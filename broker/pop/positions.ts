@@ -14,8 +14,8 @@ export interface Reader {
 }
 
 /**
- * The group's readable queues, each with a position. A new group gets all its positions at once. So a
- * queue without a position was added later, and the group needs all of its messages.
+ * The group's readable queues, each with a position. A new group gets positions in all queues at once.
+ * So if one queue has no position, it was added later, and the group starts at its first message.
  */
 export function positionsIn(
   parts: PopParts,
@@ -31,7 +31,7 @@ export function positionsIn(
   for (let queueId = 0; queueId < config.readQueueNums; queueId++) {
     const queue = known?.get(queueId) ?? state.queue(name, group, queueId);
     state.follow(queue, committed.get(queueId));
-    // The position has the reset already, so a later pull must not repeat it.
+    // The position already reflects a pending reset, so remove it before a pull applies it again.
     parts.offsets.takeReset(name, group, queueId);
     if (queue.next === undefined) {
       state.move(
@@ -45,13 +45,13 @@ export function positionsIn(
   return queues;
 }
 
-/** The reads that `positionsIn` makes for a new group. It changes nothing. */
+/** Makes the disk reads that `positionsIn` needs for a new group, but changes nothing. */
 export function readStarts(parts: PopParts, { startsAtEnd, topic }: Reader): void {
   const queueIds = Array.from({ length: topic.config.readQueueNums }, (_, queueId) => queueId);
   parts.store.readEach(queueIds, (id) => firstOffset(parts, topic.stored.queue(id), startsAtEnd));
 }
 
-/** RocketMQ's rule for `skips`: read all of a young queue, otherwise start at the last message. */
+/** If `skips`, uses RocketMQ's rule: read all of a young queue, otherwise start at the last message. */
 function firstOffset(parts: PopParts, queue: ConsumeQueue, skips: boolean): number {
   const { config, role, store } = parts;
   if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.servedFrom;

@@ -54,7 +54,7 @@ export function requireReadable(
     throw new Failure('NoPermission', `Cannot pop: topic ${name} is not readable`);
   }
   if (queueId >= 0) requireWithin('queueId', queueId, -1, topic.config.readQueueNums - 1);
-  // A waiting request must not bring back a deleted group.
+  // Only a new request may create the group. A waiting one must not bring back a deleted group.
   const group = request === 'new' ? groups.find(consumerGroup) : groups.peek(consumerGroup);
   if (group === undefined) {
     throw new Failure(
@@ -125,7 +125,9 @@ export function requireFilter(
   );
 }
 
-/** A pop reads the physical queues of a static topic, and a moved queue has several physical queues. */
+/**
+ * Why the pop is not supported. It cannot follow a static topic's queue over several physical queues.
+ */
 function whyUnsupported(
   topic: Topic,
   { consumerGroup: group, order, queueId }: Addressed,

@@ -1,13 +1,13 @@
 /**
- * Who owns a retry topic with a name in RocketMQ's first format. `%RETRY%a_b_c` could belong to group
- * `a` for topic `b_c`, to `a_b` for `c`, or to the pulling group `a_b_c`.
+ * Decides who owns a retry topic with a name in RocketMQ's first format. `%RETRY%a_b_c` could belong to
+ * group `a` for topic `b_c`, to `a_b` for `c`, or to the pulling group `a_b_c`.
  *
  * The owner is the group that has offsets in the topic. Offsets are stored and replicated anyway, also
  * by RocketMQ. Any other POP group gets a name in the second format, which cannot collide. A topic has
  * several owners only if they shared it before, or if a user has the rights of both.
  *
- * With access rules, no POP group takes such a name. A group only finishes the retries that it has
- * there.
+ * If authorization is on, new POP retries always use the second format. A group only finishes the
+ * retries that it already has in a topic of the first format.
  */
 import {
   isRetryTopic,
@@ -49,14 +49,16 @@ export class RetryOwners {
     return !config.authorizationEnabled && !this.isPulled(retries) && this.of(retries).length === 0;
   }
 
-  /** Whether a pulling group may have its retries there. */
+  /** Whether a pulling group may have its retries in the topic `retries`. */
   isPulled(retries: string): boolean {
     const { groups, offsets } = this.#parts;
     const pulling = namedGroupOf(retries);
     return groups.peek(pulling) !== undefined || offsets.isReading(retries, pulling);
   }
 
-  /** The topic for new retries. A group leaves its topic as soon as another group needs that name. */
+  /**
+   * The topic for new retries. A group switches to the second format once another group needs the name.
+   */
   targetOf(topic: string, group: string): string {
     const { config } = this.#parts;
     if (config.enableRetryTopicV2 || config.authorizationEnabled || isRetryTopic(topic)) {

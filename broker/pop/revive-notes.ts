@@ -1,6 +1,6 @@
 /**
- * Checkpoints and acknowledgements in RocketMQ's format. They are timed messages for the revive topic,
- * where they arrive when the popped messages are about to be visible again.
+ * Revive notes: checkpoints and acknowledgements in RocketMQ's format. They are timed messages, and
+ * arrive in the revive topic when the popped messages are about to be visible again.
  */
 import type { ReviveNote } from '../../protocol/bodies/mod.ts';
 import { formatProperties, PROPERTY, reviveTopic } from '../../protocol/mod.ts';
@@ -22,7 +22,7 @@ interface Note {
   readonly body: ReviveNote;
 }
 
-/** Stores what the notes of `checkpoint` do not say yet; false if the store refuses. */
+/** Stores a note for the part of `checkpoint` that has no note yet. False if the store refuses. */
 export function storeNote(parts: PopParts, checkpoint: Checkpoint): boolean {
   const { clock, config, metrics, topics } = parts;
   const { tag, body } = noteOf(checkpoint, config.brokerName);

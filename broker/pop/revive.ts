@@ -2,8 +2,8 @@
  * Copies messages whose invisible time has passed to their group's retry topic. The copy is in the log
  * before the journal says that the message is done, so a crash can repeat the message but not lose it.
  *
- * Copying waits for the load of a cold message, so retries keep their order. A tier that fails or is
- * slow only delays its own messages, and is asked for one of them at a time.
+ * If a message must be read from disk, later messages wait, so retries keep their order. If tiered
+ * storage fails or is slow, only the tiered messages are delayed. They are requested one at a time.
  */
 import {
   isDerivedTopic,
@@ -27,14 +27,14 @@ import { type Checkpoint, type PopState, unusedPopMs, visibleMsOf } from './stat
 
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
-/** How often a retry looks for room in the share of its tenant. */
+/** How often a postponed retry checks whether its tenant's share of the disk has room. */
 const ROOM_MS = 5000;
 const REPAIR_MS = 5000;
 const TOPICS_PER_SAVE = 1000;
-/** How long all messages wait for a load of the tier, and how long a failed load is not repeated. */
+/** How long all messages wait for a read from the tier, and the pause after a failed read. */
 const TIER_MS = 1000;
 
-/** `wait`: no message can go on now. `tiered`: other messages may pass this one. */
+/** `wait`: all messages must wait. `tiered`: this message waits, and others may overtake it. */
 type Outcome = 'done' | 'wait' | 'tiered';
 
 export class Revive {
@@ -72,7 +72,8 @@ export class Revive {
       }
       const outcome = store.isWritable ? this.#reviveFirst(checkpoint) : 'wait';
       if (outcome === 'wait') return false;
-      // In a fixed order, one damaged object would always block the messages of other objects.
+      // The delay is random, so that one damaged object cannot always block the messages of other
+      // objects.
       if (outcome === 'tiered') this.#state.postponeFirst(nowMs + TIER_MS + random.below(TIER_MS));
     }
     return true;
@@ -85,7 +86,7 @@ export class Revive {
     return outcome;
   }
 
-  /** The next master would hit the same bug, so a bug only postpones the message. */
+  /** Catches a bug and postpones the message. Otherwise the message would crash each new master. */
   #attempt(checkpoint: Checkpoint, offset: number): Outcome {
     try {
       return this.#revive(checkpoint, offset);
@@ -153,7 +154,7 @@ export class Revive {
     return this.#isTierLoading ? 'wait' : 'tiered';
   }
 
-  /** The message waits in a new checkpoint, so that other messages need not wait. */
+  /** Moves the message to a new checkpoint, so that the other messages need not wait for it. */
   #postpone(checkpoint: Checkpoint, offset: number): Outcome {
     const nowMs = this.#parts.clock.wallMs();
     const popMs = unusedPopMs([{ queue: checkpoint.queue, startOffset: offset }], nowMs);
@@ -178,7 +179,7 @@ export class Revive {
     // The topic must be on disk before its first message. The end of the turn starts the save.
     schedule();
     if (!retries.isSaved) return false;
-    // With an offset in the retry topic, the copy counts as lag of the group.
+    // Give the group an offset in the retry topic, so that the copy counts as its lag.
     positionsIn(this.#parts, this.#state, { topic: retries, group, startsAtEnd: false });
     const status = record && this.#store(record, target, checkpoint);
     if (status !== undefined && TEMPORARY.includes(status)) return false;
@@ -211,7 +212,7 @@ export class Revive {
     return Math.max(queue.queueId + 1, topics.find(queue.topic)?.config.writeQueueNums ?? 1);
   }
 
-  /** Also creates the retry topics of other due checkpoints, because all groups wait for each save. */
+  /** Also creates the retry topics of other due checkpoints, because each save delays all groups. */
   #createTopics(first: Checkpoint): Topic {
     const { clock, topics } = this.#parts;
     const topic = this.#createTopic(this.#retryTopicOf(first), first);
@@ -227,7 +228,7 @@ export class Revive {
     return topic;
   }
 
-  /** The offset makes the group the owner before any other group can take the name. */
+  /** Creates the retry topic with an offset of the group, which makes the group its owner at once. */
   #createTopic(name: string, checkpoint: Checkpoint): Topic {
     const { offsets, topics } = this.#parts;
     const { group } = checkpoint.queue;
@@ -253,7 +254,7 @@ export class Revive {
     };
     const status = storeMessage(intake, copy);
     if (status === 'stored' || TEMPORARY.includes(status)) return status;
-    // There may be no room for the added property, which is only for information.
+    // Try again without the added property, which is only informative and may not have fit.
     properties.delete(PROPERTY.FIRST_POP_TIME);
     return storeMessage(intake, { ...copy, properties: properties.bytes() });
   }

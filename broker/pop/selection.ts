@@ -1,11 +1,11 @@
 /**
- * Selects the messages for a pop or a peek from the queues of a topic and of its retry topics. It takes
- * nothing, so a read that fails leaves no message in flight. It only moves positions past messages
- * that the filter refuses or that are no longer in the master's log.
+ * Selects the messages for a pop or a peek from the queues of a topic and of its retry topics. It does
+ * not mark messages as popped, so a read that fails leaves no message in flight. It only moves
+ * positions past messages that the filter refuses or that are no longer in the master's log.
  *
- * It never waits for the disk or the bucket. It starts a load instead, whose end wakes the polls of the
- * group. At first such a selection is empty, so that loads change neither priorities nor the share of
- * each queue. After `PATIENCE_MS` the other queues are served.
+ * It never waits for the disk or the bucket. It starts a background read instead, which wakes the
+ * group's polls when it ends. Meanwhile the selection is empty, so that slow reads change neither
+ * priorities nor the share of each queue. After `PATIENCE_MS` the other queues are served.
  */
 import { groupAttribute, type VersionAhead } from '../../protocol/bodies/mod.ts';
 import { PROPERTY, realTopicOf } from '../../protocol/mod.ts';
@@ -30,19 +30,19 @@ export interface ReadOptions extends Reader {
   readonly filteredMax?: number;
   readonly isOrdered: boolean;
   readonly attemptId: string | undefined;
-  /** Messages that would make the answer larger than this now are left for a later search. */
+  /** The current size limit of the answer. Messages that do not fit are left for a later search. */
   readonly bytesMax?: () => number;
   /** If set, the state does not change at all. */
   readonly isPeek: boolean;
   /** Whether the group may have no positions yet. */
   readonly isNew: boolean;
-  /** Absent for a peek, which sees the messages of both versions. `id` is undefined if it is unknown. */
+  /** Absent for a peek, which sees both stable and canary messages. `id` is undefined if unknown. */
   readonly client?: { readonly id: string | undefined };
 }
 
-/** A request that had to wait for a load passes this to its next selection. */
+/** State that a request passes to its next selection after it has waited for a background read. */
 export interface Loading {
-  /** The next selection tries the queues in the same order. */
+  /** Makes the next selection try the queues in the same order. */
   readonly seed: number;
   readonly sinceMs: number;
 }
@@ -71,11 +71,12 @@ const read = new QueueRead();
 const BYTES_MAX = 1_048_576;
 /** The first message of an answer may have any size; several messages must fit into this size. */
 const JOINED_BYTES_MAX = 4_194_304;
-/** Reads without a matching message, after which other requests get their turn. */
+/** After this many reads without a matching message, the search lets other requests run. */
 const MISSES_MAX = 16;
 /**
- * Beyond `popCkMaxBufferSize`, a group may still have this many pops in flight in a queue, so that a
- * slow group does not block others. Once such pops have used up the reserve, a group may have only one.
+ * Above `popCkMaxBufferSize`, a group may still have this many pops in flight in a queue, so that a
+ * slow group does not block others. Once these extra pops reach `CHECKPOINTS_RESERVE`, the allowance is
+ * one pop.
  */
 const CHECKPOINTS_ASSURED = 16;
 const CHECKPOINTS_RESERVE = 25_000;
@@ -106,7 +107,7 @@ export class Selection {
   readonly #state: PopState;
   readonly #options: ReadOptions;
   readonly #isByPriority: boolean;
-  /** A read has left messages behind, which outrank the messages of the remaining queues. */
+  /** True if a read left messages behind that have a higher priority than the remaining queues. */
   #isCut = false;
   #isIncomplete = false;
   #messages = 0;
@@ -127,7 +128,8 @@ export class Selection {
     this.#before = before;
     const { client, group, topic } = options;
     this.assignment = client && parts.canaries.assign(group, topic.name, client.id);
-    // This way a waiting canary shows that it runs, and a stable consumer learns of the canary's death.
+    // Search again soon, so that a waiting canary is seen alive, and a stable consumer notices its
+    // death.
     if (this.assignment !== undefined) this.#retryAfter(ASSIGN_AGAIN_MS);
     this.#seed = before?.seed ?? parts.random.below(SEEDS);
     this.#isByPriority = this.#drawsPriority();
@@ -172,7 +174,9 @@ export class Selection {
     }
   }
 
-  /** Ordered pops fill no retry topic, but their group may have popped without order before. */
+  /**
+   * The topic and its retry topics. Even an ordered group may have retries from earlier unordered pops.
+   */
   #topics(): Topic[] {
     const { config, retryOwners, topics } = this.#parts;
     const { group, topic } = this.#options;
@@ -191,7 +195,9 @@ export class Selection {
     return all;
   }
 
-  /** Retries have passed the consumer's filter before. Only the retries of a pulling group are skipped. */
+  /**
+   * Retries have already passed the consumer's filter. This filter only skips those of a pulling group.
+   */
   #filterOfRetries({ name }: Topic): Filter {
     const { retryOwners, store } = this.#parts;
     if (!retryOwners.isPulled(name)) return NO_FILTER;
@@ -290,7 +296,9 @@ export class Selection {
     return this.#options.bytesMax?.() ?? Number.POSITIVE_INFINITY;
   }
 
-  /** A repeated attempt takes no more from a queue than before, to have room for its other queues. */
+  /**
+   * A repeated pop takes no more from a queue than the first time, to leave room for its other queues.
+   */
   #repeatedCount({ lock }: GroupQueue): number {
     return lock !== undefined && isSameAttempt(lock, this.#options.attemptId)
       ? lock.o.length
@@ -345,7 +353,8 @@ export class Selection {
     if (leftMs <= 0) return true;
     this.#isIncomplete = true;
     this.#retryAfter(leftMs);
-    // So further queues are loaded only if this one will not fill the answer.
+    // Count the loading messages, so that other queues are loaded only if these will not fill the
+    // answer.
     this.#messages += Math.min(query.messagesMax, stored.maxOffset - query.offset);
     return true;
   }
@@ -385,7 +394,7 @@ export class Selection {
   }
 }
 
-/** Outside of the class, so that a waiting load keeps no selected records in memory. */
+/** Defined outside the class, so that the callback does not keep the selected records in memory. */
 function wakerOf(queue: GroupQueue, polls: Selecting['polls']): () => void {
   return () => {
     queue.loadingSinceMs = undefined;

@@ -1,7 +1,7 @@
 /**
- * The state of POP and the work on it. A replica fills the state from the journal. The work runs from
- * an election until the broker is no longer the master or its log loses records. The next session
- * starts from the log again.
+ * The state of POP and its background work. A replica fills the state from the journal. The work starts
+ * when the broker becomes master, and ends when it loses that role or its log loses records. The next
+ * session reads the state from the log again.
  */
 import {
   continueSoon,
@@ -28,7 +28,7 @@ import { Revive } from './revive.ts';
 import { type GroupQueue, PopState } from './state.ts';
 
 const EXPORT_MS = 200;
-/** The period of checks for what no event reports: a changed wall clock, offsets set by pulls. */
+/** Interval for polling what has no event: changes of the wall clock, and offsets set by pulls. */
 const CHECK_MS = 1000;
 /** Delay before the next attempt if a message cannot be copied now. */
 const RETRY_MS = 20;
@@ -74,7 +74,7 @@ export class Session implements ServedSession {
     this.#exporting = new SlicedJob(parts.clock);
   }
 
-  /** Completes the journal's state with what other tables know. `committed`: offsets by `topic@group`. */
+  /** Adds to the journal's state what other tables know. `committed` has offsets by `topic@group`. */
   *complete(
     committed: ReadonlyMap<string, ReadonlyMap<number, number>>,
     mayBeForeign: boolean,
@@ -113,7 +113,7 @@ export class Session implements ServedSession {
     return isStored;
   }
 
-  /** For a clean stop: call it until it returns true. RocketMQ's formats then have the whole state. */
+  /** Call it until it returns true when the broker stops. The whole state is then exported. */
   finish(): boolean {
     this.#stopTimers();
     runAtOnce(this.#followOffsets());
@@ -132,7 +132,7 @@ export class Session implements ServedSession {
     for (const job of [this.#following, this.#shortening, this.#exporting]) job.cancel();
   }
 
-  /** A topic can be deleted while the journal cannot be written, for example to free the disk. */
+  /** Drops the state of a deleted topic. The journal may have missed the deletion, as on a full disk. */
   #dropIfDeleted(queue: GroupQueue): void {
     const end = this.#parts.topics.find(queue.topic)?.stored.queue(queue.queueId).maxOffset ?? 0;
     if ((queue.next ?? 0) > end) this.state.restart(queue, queue.committed);
@@ -204,13 +204,13 @@ export class Session implements ServedSession {
   };
 
   /**
-   * Gives the work up if the disk fails or the log must not grow: a master that hands over waits
-   * until its replicas have the whole log. A timer begins the work again.
+   * Runs `slices`, but abandons them if the disk fails or the log must not grow, as while a master
+   * hands over and waits for its replicas to catch up. A timer starts the work again.
    */
   *#whileSafe(slices: Slices): Slices {
     const { admission, schedule } = this.#parts;
     while (admission.whyUnsafe === undefined && this.#attempt(() => slices.next().done) === false) {
-      // Otherwise the journal would get the changes of all slices in one turn.
+      // Write after each slice, so that the journal does not get all changes in one turn.
       if (this.journal.hasUnsaved) schedule();
       yield 'pause';
     }

@@ -30,11 +30,11 @@ export interface Checkpoint extends Popped {
   readonly queue: GroupQueue;
   /** The bits of the messages that were acknowledged, or copied to the retry topic. */
   acked: number;
-  /** `acked` according to the checkpoint's revive notes; undefined if it has no notes. */
+  /** The value of `acked` that the checkpoint's revive notes contain; undefined if it has no notes. */
   noted: number | undefined;
-  /** The offset of the last journal record that named the checkpoint, if it was read from there. */
+  /** If the checkpoint was read from the journal: the offset of the last record that had it. */
   readAt: number;
-  /** When the messages are copied to the retry topic. Only this process knows of a postponement. */
+  /** When the messages are copied to the retry topic. A postponement is not saved. */
   dueMs: number;
 }
 
@@ -43,7 +43,7 @@ export class GroupQueue {
   readonly topic: string;
   readonly group: string;
   readonly queueId: number;
-  /** Where the next pop begins; undefined: at the committed offset. */
+  /** Where the next pop begins. If undefined, it begins at the committed offset. */
   next: number | undefined = undefined;
   /** The committed offset when POP last set or read it. If it differs now, another request set it. */
   committed: number | undefined = undefined;
@@ -55,7 +55,7 @@ export class GroupQueue {
   inflight = 0;
   /** Like `readAt` of a checkpoint, but for `next` and `lock`. */
   readAt = 0;
-  /** While its next messages are loaded: when that began, by the monotonic clock. */
+  /** The monotonic time since which the next messages are being loaded; undefined if they are not. */
   loadingSinceMs: number | undefined = undefined;
 
   constructor(topic: string, group: string, queueId: number) {
@@ -80,7 +80,7 @@ export class GroupQueue {
 
 /** Finished checkpoints stay in the heap until they outnumber the open ones by this many. */
 const STALE_MAX = 1024;
-/** For this long, an expired lock keeps its delivery counts and protects its messages from retention. */
+/** An expired lock is kept this long, to keep its delivery counts and protect its messages. */
 const ABANDONED_MS = 86_400_000;
 
 export class PopState {
@@ -123,7 +123,7 @@ export class PopState {
     return undefined;
   }
 
-  /** Lets other checkpoints pass `firstDue`, without a record in the journal. */
+  /** Moves `firstDue` back to `dueMs`, so that other checkpoints come first. This is not journaled. */
   postponeFirst(dueMs: number): void {
     const first = this.firstDue as Checkpoint;
     first.dueMs = dueMs;
@@ -131,7 +131,6 @@ export class PopState {
     this.#due.add(dueMs, first.id);
   }
 
-  /** All queues, by `topic@group` and queue id. */
   get byReader(): ReadonlyMap<string, ReadonlyMap<number, GroupQueue>> {
     return this.#queues;
   }
@@ -166,7 +165,6 @@ export class PopState {
     return queue;
   }
 
-  /** Sets the group's position and its lock. */
   move(queue: GroupQueue, next: number | undefined, lock?: OrderInfo, ahead?: VersionAhead): void {
     queue.next = next;
     queue.ahead = ahead;
@@ -175,14 +173,14 @@ export class PopState {
     this.unexported.moved.add(queue);
   }
 
-  /** Gives up the position if another request, such as a pull, has changed the committed offset. */
+  /** Drops the position if another request, such as a pull, has changed the committed offset. */
   follow(queue: GroupQueue, committed: number | undefined): void {
     if (queue.committed === committed) return;
     queue.committed = committed;
     if (queue.next !== undefined) this.move(queue, undefined, queue.lock);
   }
 
-  /** Ends all that is in flight in the queue. The group goes on from `committed`. */
+  /** Treats all messages in flight as acknowledged. The group continues from `committed`. */
   restart(queue: GroupQueue, committed: number | undefined): void {
     for (const checkpoint of queue.checkpoints.values()) this.ack(checkpoint, -1);
     queue.committed = committed;
@@ -282,9 +280,7 @@ export function visibleMsOf({ popMs, invisibleMs }: Popped): number {
   return popMs + invisibleMs;
 }
 
-/**
- * The time is part of the receipt handle, so two pops of the same messages need different times.
- */
+/** Finds an unused pop time. Two pops of the same messages need different times for their handles. */
 export function unusedPopMs(
   batches: readonly Pick<Checkpoint, 'queue' | 'startOffset'>[],
   fromMs: number,

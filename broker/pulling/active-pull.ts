@@ -33,16 +33,16 @@ const ENTRIES_MAX = query.entriesMax;
 /** If more than this is waiting to be sent to a client, each of its pulls gets only one message. */
 const UNSENT_BYTES_MAX = 4_194_304;
 
-/** The memory of a waiting pull without its terms. */
+/** The memory of a waiting pull, without its `PullTerms`. */
 const HELD_BYTES = 384;
 
-/** A pull for messages that this slave lacks waits this long. Its client may have no master to ask. */
+/** How long a pull waits if this slave lacks its messages. The client may have no master to ask. */
 const LACKING_MS = 100;
 
 const MASTER_ID = 0;
 const CROWDED = 'Cannot send this large message now: unsent answers fill the memory, pull again';
 
-/** While a pull waits for the turn of its tenant, its data may leave the memory again. */
+/** Loads may repeat, because data can be evicted while the pull waits for its tenant's turn. */
 const LOADS_MAX = 3;
 /** A tenant is charged for disk time as if the disk had this speed. */
 const COLD_BYTES_PER_MS = 150_000;
@@ -63,9 +63,9 @@ export class ActivePull extends HeldPull {
   #status: PullStatus = 'NO_MESSAGE_IN_QUEUE';
   /** How often the pull's data may still be read from disk in the background. */
   #loadsLeft = LOADS_MAX;
-  /** Whether the pull's group has read so much old data that the pull had to wait for the next period. */
+  /** Whether the pull has already waited because its group has read too much old data. */
   #hasWaited = false;
-  /** A filter examines only the messages that were loaded for it. */
+  /** Limits a filter to the messages that were loaded from disk for this pull. */
   #entriesMax = ENTRIES_MAX;
   #wasHeld = false;
 
@@ -160,7 +160,7 @@ export class ActivePull extends HeldPull {
     terms.share = undefined;
   }
 
-  /** The memory of the terms counts once for all pulls that share them. */
+  /** Holds the pull. The memory of shared `PullTerms` is counted only once. */
   #hold(): boolean {
     const terms = this.#terms;
     const { heldMemory, polling } = this.#parts;
@@ -186,8 +186,8 @@ export class ActivePull extends HeldPull {
   }
 
   /**
-   * Whether the end of this turn may confirm messages that fit into the answer. A consumer that
-   * misses them finds them with its next pull, misses the next ones, and so stays a turn behind.
+   * Whether the end of this turn may confirm more messages that fit into the answer. If the pull did
+   * not wait for them, the consumer would always stay one turn behind the producer.
    */
   #mayGetMore(): boolean {
     const { maxOffset, nextOffset } = this.queue;
@@ -267,8 +267,7 @@ export class ActivePull extends HeldPull {
   }
 
   /**
-   * Sends a refusal. No part of an answer was sent yet, and the dispatcher no longer handles this
-   * request.
+   * Sends a refusal directly, because the dispatcher is done with this request. Nothing was sent yet.
    */
   #refuse(error: unknown): void {
     const { connection, isBinary, opaque } = this.#parameters;
@@ -293,7 +292,7 @@ export class ActivePull extends HeldPull {
     store.read(query, read);
     this.#parameters.canary?.filter?.limit(read, this.#offset);
     this.#status = read.status;
-    // The reader may be ahead of this slave.
+    // This slave must not correct the reader's offset, because the reader may just be ahead of it.
     const wouldMove =
       visit === 'near' && codeOf(read.status, this.#offset) === responseCodes.PULL_OFFSET_MOVED;
     if (visit === 'stray') read.clear();
@@ -337,7 +336,7 @@ export class ActivePull extends HeldPull {
     const { canary, connection, offset, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     if (read.bytes > connection.answerBytesMax) {
-      // Only a client that reads its answers pulls again.
+      // Send a short refusal instead. The client pulls again only once it has read its answers.
       this.#refuse(new Failure('FlowControl', CROWDED));
       return;
     }
@@ -408,7 +407,7 @@ export class ActivePull extends HeldPull {
         read.nextOffset > this.#parameters.offset,
       );
     }
-    // After a reset, the master must see where the reader goes on.
+    // After an offset was corrected, keep the reader here, so the master sees where it continues.
     if (codeOf(this.#status, this.#offset) === responseCodes.PULL_OFFSET_MOVED) return undefined;
     if (read.nextOffset < this.#offset) return undefined;
     return zoneReads.findSlave(this.queue, group, nowMs, zone);
@@ -423,10 +422,7 @@ export class ActivePull extends HeldPull {
     return read.isFarBehind ? whichBrokerWhenConsumeSlowly : brokerId;
   }
 
-  /**
-   * Called when the queue is damaged up to `end`. Starts the repair; until it is done there is
-   * nothing to send.
-   */
+  /** Starts the repair of a queue that is damaged up to `end`. Until it is done, nothing is sent. */
   #waitForRepair(end: number): void {
     const queue = this.#permit.topic.stored.queue(this.#parameters.queueId);
     this.#parts.store.repair(queue, this.#offset, end);

@@ -30,7 +30,7 @@ export function startCanaryPull(
       ...asked,
       canary,
       deadlineMs: canary.waitMsMax === 0 ? 0 : Math.min(deadlineMs, startMs + canary.waitMsMax),
-      // Only the master knows what each consumer was given.
+      // Keep the consumer on the master, because only the master knows what each consumer was given.
       translate: (outcome) => ({ ...outcome, nextBrokerId: MASTER_ID }),
     }).start();
     return NO_ANSWER;

@@ -54,7 +54,7 @@ export function coldReadHandlers({
   };
 }
 
-/** A limit is removed with its group, so a limit for an unknown group would stay forever. */
+/** Refuses an unknown group: a limit is removed with its group, so it would otherwise stay forever. */
 function requireGroup(groups: SubscriptionGroups, name: string): string {
   if (groups.peek(name) !== undefined) return name;
   throw new Failure('GroupNotFound', `Cannot limit group "${name}": this broker does not know it`);

@@ -1,11 +1,10 @@
 /**
  * Limits how much old data consumers read, so that consumers that are far behind leave the disk to
- * others: RocketMQ's flow control of cold data. Groups may read a number of bytes every few seconds. A
- * pull beyond that waits for the next period, and then gets one message if its group is over the limit
- * again.
+ * others. This is RocketMQ's flow control of cold data. A group may read a number of bytes in each
+ * period of a few seconds. A pull beyond that waits for the next period. If its group is then over the
+ * limit again, the pull gets one message.
  *
- * Bounds: as many limits and readers as there are groups; `HELD_MAX` pulls wait, further pulls are
- * answered at once.
+ * Bounds: one limit and one reader for each group. At most `HELD_MAX` pulls wait.
  */
 import { isSystemGroup } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
@@ -30,7 +29,7 @@ type Settings = Pick<
 export class ColdReads {
   readonly #clock: Clock;
   readonly #config: Settings;
-  /** Limits of single groups, in bytes a period. */
+  /** The limits of individual groups, in bytes per period. */
   readonly limits: Map<string, number> = new Map();
   /** Groups that have read old data, by name; times are those of the wall clock. */
   readonly #readers = new Map<string, Reader>();

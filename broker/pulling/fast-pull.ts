@@ -1,9 +1,9 @@
 /**
- * The fast path, which nearly every pull takes: its terms are recognised by their bytes, and only
- * numbers are parsed.
+ * The fast path, which nearly every pull takes. It recognises the group, topic and filter (`PullTerms`)
+ * by their bytes, and parses only numbers.
  *
- * It either does exactly the same as `pull.ts`, or does nothing and returns false. Pulls to be
- * refused are left to `pull.ts`, which gives the reason.
+ * It either does exactly the same as `pull.ts`, or does nothing and returns false. Pulls to be refused
+ * are left to `pull.ts`, which gives the reason.
  */
 import { type HeaderScan, ONEWAY_FLAG, PULL_FLAG } from '../../protocol/mod.ts';
 import { type FastHandler, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
@@ -15,7 +15,6 @@ import type { PullTerms } from './pull-terms.ts';
 
 const INT32_MAX = 0x7fff_ffff;
 
-/** Returns the fast handler of a pull request. */
 export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
   const { clock, knownTerms, lostOffsets, offsets, quotas, topics } = parts;
   const isLite = name === 'LITE_PULL_MESSAGE';
@@ -28,7 +27,9 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     if (!lostOffsets.isWatching) offsets.commitUnlessReset(topic, group, queueId, offset);
     else lostOffsets.commit({ topic, group, queueId }, offset, connection);
   };
-  /** The checks after a loss need the id of a proxy's client, which only `pull.ts` reads. */
+  /**
+   * After a loss, decline a proxy's pulls: the checks need the client id, which only `pull.ts` reads.
+   */
   const findTerms = (scan: HeaderScan, buffer: Buffer): PullTerms | undefined => {
     const terms = knownTerms.find(scan, buffer, isLite);
     return lostOffsets.isWatching && knownTerms.namesClient ? undefined : terms;
@@ -47,7 +48,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     const bytesMax = knownTerms.number(scan, buffer, 'maxMsgBytes', INT32_MAX);
     if (!areInt32(sysFlag, queueId, messagesMax, bytesMax)) return false;
     if (Number.isNaN(offset + commitOffset + suspendMs)) return false;
-    // A refusal is counted, so only one path may make it.
+    // Leave the refusal to the slow path, so that it is counted only once.
     if (!quotas.hasCredit(topics.find(terms.topic), connection.userName)) return false;
     try {
       const pull = new ActivePull(parts, terms, {

@@ -1,6 +1,6 @@
 /**
- * Finds the terms of a pull by their bytes in the request. A consumer sends the same terms with
- * each pull, so they are parsed as text only once.
+ * Finds the terms of a pull (group, topic and filter) by their bytes in the request. A consumer sends
+ * the same terms with each pull, so they are parsed as text only once.
  */
 import {
   ACCESS_FIELDS,
@@ -14,7 +14,7 @@ import type { PullTerms } from './pull-terms.ts';
 
 /**
  * The fields that contain the terms. One bit of `sysFlag` is also part of the terms. `bname` is listed
- * so that the slow path checks each new value of it. Pulls with `liteTopic` never become known.
+ * so that the slow path checks each new value of it. Pulls with `liteTopic` are never cached.
  */
 const STATING = [
   'topic',
@@ -39,16 +39,14 @@ const NUMBERS = {
 const FIELDS = [...STATING, ...Object.keys(NUMBERS), CLIENT_ID, ...ACCESS_FIELDS];
 const CLIENT_ID_PLACE = FIELDS.indexOf(CLIENT_ID);
 
-/**
- * New clients bring new terms. When there are more than this, all are forgotten and parsed again.
- */
+/** Maximum number of cached terms. When it is exceeded, the whole cache is cleared. */
 const KNOWN_MAX = 16_384;
-/** The same limit for the bytes of the terms' texts. A compiled filter needs about eight times as much. */
+/** Maximum total size of the cached texts. A compiled filter needs about eight times as much. */
 const BYTES_MAX = 4 * 1024 * 1024;
 
 interface Known {
   readonly terms: PullTerms;
-  /** One character for each byte. Small buffers would keep many pools of Node alive. */
+  /** The field values as Latin-1 strings. Small buffers would keep Node's pool chunks in memory. */
   readonly texts: readonly string[];
   readonly next: Known | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * Pulls from logical queues of static topics. The part with the wanted offset is read here or on
- * another broker; `pull-result.ts` says what its answer means.
+ * Pulls from logical queues of static topics. The part with the wanted offset is read on this broker or
+ * on another one. `pull-result.ts` translates the result to the logical queue.
  */
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import {
@@ -110,7 +110,6 @@ function deadlineIn(
   return Math.min(deadlineMs, parts.clock.monotonicMs() + MOVING_MS);
 }
 
-/** The outcome for the logical queue. */
 function logicalOutcome({ queue, part, offset }: Place, outcome: Outcome): Outcome {
   const before = codeOf(outcome.status, offset);
   const { code, ...offsets } = logicalResult(queue, part, offset, { ...outcome, code: before });
@@ -118,7 +117,7 @@ function logicalOutcome({ queue, part, offset }: Place, outcome: Outcome): Outco
   return { ...outcome, ...offsets, status };
 }
 
-/** For each code, a status that has this code at every offset. */
+/** For each response code, a status that `codeOf` maps to this code at any offset. */
 const statuses: ReadonlyMap<number, PullStatus> = new Map([
   [PULL_NOT_FOUND, 'OFFSET_OVERFLOW_ONE'],
   [PULL_RETRY_IMMEDIATELY, 'NO_MATCHED_MESSAGE'],
@@ -130,7 +129,7 @@ async function pullThere(
   { connection: { userName }, header }: Request<Table, PullName>,
   { queue, part, offset }: Place,
 ): Promise<Answer<Table, PullName>> {
-  // The other broker counts for the topic, but does not know the user.
+  // Check the user's quota here. The other broker checks the topic's quota, but does not know the user.
   quotas.requireCredit(undefined, userName);
   const { bname: brokerName, queueId } = part;
   const asked = {

@@ -1,8 +1,8 @@
 /**
- * What wakes held pulls (`clients/held-requests.ts`): each queue has a list of its pulls.
+ * Wakes held pulls (`clients/held-requests.ts`). Each queue has a list of its waiting pulls.
  *
- * New messages in a queue wake its pulls once, at the end of the turn; thousands with filters take
- * several turns.
+ * New messages in a queue wake its pulls once, at the end of the turn. Waking thousands of pulls with
+ * filters takes several turns.
  */
 import { assert } from '../../runtime/mod.ts';
 import { HeldRequest, HeldRequests, type HoldingParts } from '../clients/held-requests.ts';
@@ -31,9 +31,9 @@ export abstract class HeldPull extends HeldRequest {
   }
 
   abstract get filter(): FilterKind;
-  /** The queue has new messages. Answers if one of them matches, otherwise returns false. */
+  /** Called when the queue has new messages. Answers if one matches, otherwise returns false. */
   abstract attempt(): boolean;
-  /** The pull is no longer among the waiters of its queue. */
+  /** Called when the pull has been removed from the waiters of its queue. */
   abstract onReleased(): void;
 }
 
@@ -99,13 +99,13 @@ export class LongPolling {
     this.held.giveUpAll();
   }
 
-  /** The answer to one pull may close the connection, and so release the next pull. */
+  /** Checks `isHeld`, because answering an earlier pull may have closed this pull's connection. */
   #attempt(pull: HeldPull): void {
     if (pull.isHeld && pull.attempt()) this.held.release(pull);
   }
 
   #remove(pull: HeldPull): void {
-    // The last waiter fills the gap, because thousands of pulls may expire in one turn.
+    // Move the last waiter into the gap. This must be O(1), as thousands may expire in one turn.
     const waiters = waitersOf(pull.queue);
     assert(waiters?.[pull.place] === pull, 'a held pull among the waiters of its queue');
     const last = waiters.pop() as HeldPull;
@@ -118,6 +118,6 @@ export class LongPolling {
 }
 
 function waitersOf(queue: PolledQueue): HeldPull[] | undefined {
-  // Only this file writes the field.
+  // The cast is safe, because only this file writes the field.
   return queue.waiters as HeldPull[] | undefined;
 }

@@ -28,7 +28,8 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
           connection,
           header: { offset },
         } = request;
-        // A replica compares its log with this request, and would cut off what it is not shown.
+        // A replica gets any record: it compares logs this way, and would truncate what it is not
+        // shown.
         const record = connection.isReplica
           ? store.rawLog.findRecord(offset)
           : (tiered ?? findMessage(store, offset));

@@ -1,4 +1,4 @@
-/** Pulls that rely on a heartbeat which has not come: the broker asks their client, which pulls again. */
+/** Handles pulls whose subscription is missing: the broker asks the client, which then pulls again. */
 import { type brokerRequests, Failure, PULL_FLAG } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
 import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
@@ -25,7 +25,7 @@ export function withMissingHeartbeats(
         const asked = refresh.ask(reading, connection);
         if (!isOfPushConsumer(header.sysFlag)) throw error;
         return asked.then((hasHelped) => {
-          // After this code a Java client waits 20 ms, after other refusals a second.
+          // A Java client retries 20 ms after `FlowControl`, but a second after other refusals.
           throw hasHelped
             ? new Failure('FlowControl', 'The subscription is new: pull again')
             : error;

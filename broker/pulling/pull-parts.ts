@@ -1,4 +1,4 @@
-/** What an active pull is made of: the parts of the broker that it uses, and its own numbers. */
+/** The types that an active pull uses: the parts of the broker, and the parameters of the request. */
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { DeliveryStore } from '../../store/mod.ts';
@@ -39,7 +39,6 @@ export interface PullParts {
   readonly zoneReads: ZoneReads;
 }
 
-/** The numbers of a pull request. */
 export interface PullParameters extends Asked {
   readonly connection: ServerConnection;
   readonly queueId: number;

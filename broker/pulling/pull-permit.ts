@@ -31,7 +31,7 @@ export interface PermitParts {
   readonly canaryPulls: Pick<CanaryPulls, 'findMode'>;
 }
 
-/** What a check reads of `PermitParts`. Light queues and their groups are in no table. */
+/** The lookups that the checks need. Light queues supply their own, as they are in no table. */
 export interface PermitLookups extends Omit<PermitParts, 'groups' | 'topics'> {
   readonly topics: Pick<Topics, 'find'>;
   readonly groups: Pick<SubscriptionGroups, 'find' | 'mayRead' | 'peek'>;
@@ -76,7 +76,7 @@ export interface PullPermit {
 
 const FAQ = '\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.';
 
-/** The numbers by which clients are told what forbids a pull. */
+/** The codes that tell a client which setting forbids its pull. */
 const FORBIDDEN_BY = { broker: 1, group: 2, topic: 3, broadcasting: 4, subscription: 5 } as const;
 
 /**
@@ -101,7 +101,7 @@ export function permitPull(
   return { group, topic, subscription, expression, mode };
 }
 
-/** A pull that has waited is not served by the rule that was valid when it began. */
+/** Refuses a waiting pull if the group's canary rule has changed since the pull began. */
 export function requireMode(now: PullPermit['mode'], before: PullPermit['mode']): void {
   if (now === before) return;
   throw new Failure('FlowControl', 'The canary of this group has changed: pull again');
@@ -181,20 +181,18 @@ function requireTopic(
   return topic;
 }
 
-/** The subscription contained in the request. */
 function statedSubscription({ topic, version }: Terms, filter: Filter): Subscription {
   const { expression, expressionType } = filter;
   if (isTagType(expressionType)) {
     const stated = tagSubscription(topic, expression, version);
     if (stated !== undefined) return stated;
   } else if (expressionType !== undefined && expression !== undefined && expression !== '') {
-    // An empty expression means all messages only for tags.
+    // An empty expression matches all messages only in a tag filter.
     return propertySubscription({ topic, expression, expressionType, version });
   }
   throw new Failure('SubscriptionUnparsable', `parse the consumer's subscription failed`);
 }
 
-/** The subscription from the heartbeats of the group. */
 function groupSubscription(
   parts: PermitLookups,
   { group: name, topic, version }: Terms,

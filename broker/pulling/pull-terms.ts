@@ -24,7 +24,7 @@ export class PullTerms implements Terms {
   readonly version: Int64;
   readonly filter: Filter | undefined;
   readonly zone: string | undefined;
-  /** How many pulls with these terms wait. Together they count the memory of the filter once. */
+  /** The number of waiting pulls with these terms. The filter's memory is counted once for all. */
   heldPulls = 0;
   share: Share | undefined;
   readonly #parts: PermitParts;

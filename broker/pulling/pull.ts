@@ -77,7 +77,9 @@ function pullPhysical(
   return NO_ANSWER;
 }
 
-/** Only an elected master knows which slaves keep up. */
+/**
+ * The client's zone. Ignored without elections, as only an elected master knows which slaves keep up.
+ */
 function findZone({ config }: PullHandlerParts, named = ''): string | undefined {
   return named !== '' && hasElections(config) ? named.toLowerCase() : undefined;
 }

@@ -28,7 +28,6 @@ type Header = RequestHeader<Table, 'QUERY_MESSAGE'>;
 export interface SearchParts {
   readonly config: BrokerConfig;
   readonly store: LogStore & SearchStore;
-  /** Port to `tier/`. */
   readonly tiering: { readonly search: TieredSearch | undefined };
 }
 
@@ -42,7 +41,7 @@ type Kind = Readonly<Record<'isTag' | 'isUnique', boolean>>;
 interface Hits {
   /** The newest first. */
   readonly records: Buffer[];
-  /** The time ran out: there may be older messages. */
+  /** True if the search ran out of time, so that older messages may be missing. */
   readonly isCut: boolean;
 }
 
@@ -52,9 +51,9 @@ type InLog = ReturnType<typeof readNewest>;
 /** Maximum size of an answer, below the limit of a frame. */
 const ANSWER_BYTES_MAX = 8_388_608;
 const TAG_SEARCHES_MAX = 8;
-/** How many messages of other topics with the same hash a search by key reads past. */
+/** How many hash collisions with messages of other topics a search by key skips at most. */
 const OTHERS_MAX = 1024;
-/** A search ends when it has read this many bytes of such messages. */
+/** A search ends when it has read this many bytes of colliding messages. */
 const OTHER_BYTES_MAX = 32 * ANSWER_BYTES_MAX;
 const HOUR_MS = 3_600_000;
 const NOT_FOUND = 'can not find message, maybe time range not correct';
@@ -83,7 +82,7 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const { isCut, records } = tagged?.isCut
         ? { records: inLog.records, isCut: true }
         : await addTiered(parts, { ...query, isTag, isUnique }, inLog);
-      // Clients ask all groups for an id, and an error from one group would hide another group's
+      // A search by id does not fail: clients ask all brokers, and one error would hide another's
       // answer.
       if (isCut && records.length === 0 && !isUnique) throw takesTooLong(isTag, query.key);
       const remark = remarkOf(store, { isCut, isTag });
@@ -92,13 +91,13 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
   };
 }
 
-/** Goes on in tiered storage, while the answer has room. */
+/** Continues the search in tiered storage, if the answer has room. */
 async function addTiered(
   { tiering }: SearchParts,
   query: KeyQuery & Kind,
   { isFull, logStart, records }: InLog,
 ): Promise<Hits> {
-  // A unique key names one message, so its search need not go through months of history.
+  // A unique key names one message, so skip tiered storage if the log had it.
   const hitsMax = query.isUnique && records.length > 0 ? 0 : query.hitsMax - records.length;
   if (tiering.search === undefined || isFull || hitsMax <= 0) return { records, isCut: false };
   const before = Math.min(logStart, query.before ?? logStart);
@@ -155,16 +154,16 @@ async function queryOf({ config, store, tiering }: SearchParts, header: Header):
   if (last?.topic === header.topic && hasId(last, messageId)) {
     return { ...query, before: logOffset };
   }
-  // Clients send the key to all brokers. Other brokers know only its hour, and repeat rather than skip.
+  // `lastKey` is from another broker, so only its hour is usable. Round up: repeat rather than skip.
   return { ...query, endMs: Math.min(query.endMs, hourMs + HOUR_MS) };
 }
 
-/** Without a unique key, the id of a message is made from its log offset. */
+/** True also for a message without a unique key, whose id is made from its log offset. */
 function hasId({ properties }: DecodedRecord, messageId: string): boolean {
   return (parseProperties(properties).get(PROPERTY.UNIQUE_KEY) ?? messageId) === messageId;
 }
 
-/** If messages of other topics have taken places among the hits, this asks the index for more. */
+/** Asks the index for more hits if some of them were hash collisions with other topics. */
 function findByKey(store: SearchParts['store'], query: KeyQuery): InLog {
   const { hitsMax, topic } = query;
   const offsets = store.keys.find(query);
@@ -175,8 +174,8 @@ function findByKey(store: SearchParts['store'], query: KeyQuery): InLog {
 }
 
 /**
- * As many messages as fit into an answer, the newest first. The index knows only hashes, so it also
- * finds messages of topics that the client may not read.
+ * Reads as many messages of `topic` as fit into an answer, the newest first. The topic is checked,
+ * because the index knows only hashes, and also finds messages that the client may not read.
  */
 function readNewest(
   store: SearchParts['store'],
@@ -216,8 +215,7 @@ function answerOf(
   const { logOffset, timestamp } = keys.end;
   const header = { indexLastUpdateTimestamp: timestamp, indexLastUpdatePhyoffset: logOffset };
   if (records.length > 0) return { header, body: bodyOf(records, connection) };
-  // The answer has a header, so that the client can see whether the index already covers the
-  // message.
+  // Send the header too, so that the client can see whether the index covers the message yet.
   return { header, code: responseCodes.QUERY_NOT_FOUND, remark };
 }
 

@@ -1,10 +1,10 @@
 /**
- * Lets consumers that name their zone read from the slave there (`brokerZones`).
+ * Lets consumers that name their zone read from the slave in that zone (`brokerZones`).
  *
- * A slave serves a queue to a group only for a lease, and then sends the reader back to the master for
- * one pull. So the master alone resets and corrects offsets, and decides whether a slave keeps up. It
- * sends a reader away at most once in a lease, so a reader that a slave cannot serve stays until the
- * lease ends.
+ * A slave serves a queue to a group only for a limited time, the lease. Then it sends the reader back
+ * to the master for one pull. So only the master resets and corrects offsets, and decides whether a
+ * slave keeps up. The master redirects a reader at most once in a lease. So if the slave cannot serve
+ * the reader, the reader stays at the master until the lease ends.
  */
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -13,11 +13,13 @@ import type { BrokerRole } from '../lifecycle/role.ts';
 const LEASE_MS = 5000;
 /** A lease is forgotten this long after its end, because its group may be gone. */
 const KEPT_MS = 600_000;
-/** A busy reader pulls again within this time. */
+/** How long a stopping slave waits, so that busy readers pull once more and are redirected. */
 const STOP_MS = 200;
 const MASTER_ID = 0;
 
-/** `near`: this is the slave in the reader's zone. `stray`: a slave that sends the reader to the master. */
+/**
+ * `near`: this is the slave in the reader's zone. `stray`: another slave, which redirects the reader.
+ */
 export type Visit = 'ordinary' | 'near' | 'stray';
 
 interface ReplicationPort {
@@ -41,7 +43,9 @@ export class ZoneReads {
     this.#replication = replication;
   }
 
-  /** A stray cannot be refused: a Java client asks the same slave until it gets a result. */
+  /**
+   * Classifies a pull. A `stray` is not refused: a Java client asks the same slave until it succeeds.
+   */
   visitFrom(zone: string): Visit {
     const { config, ownId, role } = this.#replication;
     if (role.isMaster) return 'ordinary';
@@ -49,13 +53,13 @@ export class ZoneReads {
     return areSlavesReadable(config) ? 'ordinary' : 'stray';
   }
 
-  /** On a slave: when the lease ends. It begins with the first pull. */
+  /** On a slave: returns the end of the lease, which begins with the group's first pull. */
   takeLease(queue: object, group: string, nowMs: number): number {
     const leases = this.#leasesOf(queue);
     return leases.get(group) ?? (this.#newestEndMs = beginLease(leases, group, nowMs));
   }
 
-  /** On a slave: the broker for the next pull. */
+  /** On a slave: returns the id of the broker that the reader should use for its next pull. */
   keepOrReturn(queue: object, group: string, nowMs: number, hasAdvanced: boolean): number {
     const leases = this.#leasesOf(queue);
     const isLeased = !this.#isStopping && nowMs < (leases.get(group) ?? 0);
@@ -69,7 +73,8 @@ export class ZoneReads {
     const { core, ownId, replicas } = this.#replication;
     if (this.#zoneOf(ownId) === zone) return undefined;
     for (const id of core.caughtUp.members) {
-      // The slave must be connected and know zones, which came in the same version as fencing.
+      // The slave must be connected and support zones. `canBeFenced` shows both: they came in one
+      // version.
       if (this.#zoneOf(id) !== zone || !replicas.canBeFenced(id)) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;
@@ -79,7 +84,9 @@ export class ZoneReads {
     return undefined;
   }
 
-  /** Sends readers back to the master. A Java client would call a stopped slave until its next route. */
+  /**
+   * Sends readers back to the master. A Java client would call a stopped slave until its routes update.
+   */
   stop(clock: Clock): Promise<void> | undefined {
     this.#isStopping = true;
     return clock.monotonicMs() < this.#newestEndMs + LEASE_MS ? sleep(clock, STOP_MS) : undefined;

@@ -40,7 +40,7 @@ export class ByteQueue {
     return true;
   }
 
-  /** Drops the buffer without changing its bytes. */
+  /** Frees the buffer's budget. Its bytes are not changed, so a reader may keep them. */
   release(): void {
     this.#budget.freeBytes += this.buffer.length;
     this.buffer = NO_BYTES;

@@ -1,16 +1,17 @@
 /**
  * Keeps turns of the event loop short when calls arrive faster than they can be served. Connections
- * that bring many calls or much data at once then take turns, and the others do not wait for them.
+ * that send many calls or much data are then served in rotation, and other connections do not wait for
+ * them.
  */
 import type { Clock } from '../runtime/mod.ts';
 
 /** A turn is full when this many calls have begun. */
 export const TURN_CALLS = 256;
-/** Each read may begin this many calls, even in a full turn. */
+/** Each read from a connection may start this many calls, even in a full turn. */
 export const OWN_CALLS = 16;
-/** This much of a large request counts like a call. */
+/** This many bytes of a large request count as one call. */
 export const CALL_BYTES = 8192;
-/** Each waiting connection keeps the rest of a read. With this many waiting, reads are served whole. */
+/** Maximum number of waiting connections, as each keeps unread input. Further reads do not wait. */
 const WAITING_MAX = 128;
 
 export interface Waiting {

@@ -16,23 +16,23 @@ export const GRPC_STATUS = {
 } as const;
 
 export interface Method {
-  /** The client sends any number of messages. Otherwise it sends exactly one. */
+  /** If true, the client may send any number of messages. Otherwise it sends exactly one. */
   readonly isClientStream: boolean;
-  /** The headers of a call have arrived. */
+  /** Called when the headers of a call have arrived. */
   onOpen?(call: Call): void;
   /**
-   * A whole message, uncompressed. If it fits into a frame of 16 KiB, its bytes are valid only during
-   * this call. A larger message is never overwritten.
+   * Called with a whole, uncompressed message. If the message fits into a frame of 16 KiB, its bytes
+   * are valid only until this function returns. A larger message is never overwritten.
    */
   onMessage(call: Call, buffer: Buffer, start: number, end: number): void;
-  /** The client has ended its stream of messages. Without this function, the call ends with OK. */
+  /** Called when the client has sent its last message. If absent, the call then ends with OK. */
   onLastMessage?(call: Call): void;
 }
 
 export interface Call {
   /** The address of the client, from its PROXY header if there is one. */
   readonly remote: Address;
-  /** The same object for all calls of a connection. Its account pays for the input of these calls. */
+  /** The same object for all calls of a connection. Their input is charged to its account. */
   readonly connection: {
     readonly closed: boolean;
     readonly remote: Address;

@@ -34,10 +34,12 @@ import { HeaderNames } from './header-names.ts';
 import { encodeField } from './response-headers.ts';
 import { encodeSetting, readSettings } from './settings.ts';
 
-/** Below half of the default window. A stream gets no more than that window. */
+/**
+ * Below half of the default flow-control window, because this client never enlarges a stream's window.
+ */
 const RESPONSE_BYTES_MAX = 30_000;
 const INPUT_BYTES_MAX = 256 * 1024;
-/** Room for answers to pings. More unsent bytes from earlier calls mean that the server does not read. */
+/** Allows for answers to pings. More unsent bytes than this mean that the server does not read. */
 const UNSENT_BYTES_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 const TABLE_SIZE_ZERO = 0x20;
@@ -52,7 +54,7 @@ export interface Request {
   readonly path: string;
   /** Names in lower case and values in ASCII; at most 8 KiB together. */
   readonly metadata: readonly (readonly [string, string])[];
-  /** The buffer is lent until the call has ended. Copies would cause full garbage collections. */
+  /** Do not change the buffer until the call has ended. Copies would cause full garbage collections. */
   readonly message: Buffer;
   readonly timeoutMs: number;
 }
@@ -138,7 +140,6 @@ interface RunningCall extends PromiseWithResolvers<Response> {
   received: Buffer;
 }
 
-/** One connection. */
 class Link implements ConnectionEvents {
   readonly mustWait = false;
   readonly #reader = new FrameReader(this, 'server');
@@ -278,7 +279,7 @@ class Link implements ConnectionEvents {
       statusMessage: hasStatus ? decodePercent(text) : `HTTP status ${http} without a gRPC status`,
       message: received[0] === 0 ? received.subarray(MESSAGE_HEAD_BYTES) : NOTHING,
     });
-    // The server has answered early, and the stream is still open.
+    // Close the connection if the server has answered before the whole request was sent.
     if (unsent.length > 0) this.end(closed());
   }
 

@@ -29,10 +29,10 @@ export interface Frame {
 }
 
 export interface FrameSink {
-  /** While it is true, no further frame is read. */
+  /** While this is true, the reader reads no further frame. */
   readonly mustWait: boolean;
   onFrame(frame: Frame): void;
-  /** The buffers of the frames so far are about to be overwritten. */
+  /** Called just before the buffers of the frames read so far are overwritten. */
   onInputEnd(): void;
 }
 
@@ -70,7 +70,7 @@ export class FrameReader {
   /** A header block that waits for CONTINUATION frames. */
   #block: { streamId: number; flags: number; bytes: ByteQueue } | undefined;
 
-  /** Only a client begins with the preface. */
+  /** Expects the connection preface only if the peer is a client. */
   constructor(sink: FrameSink, peer: 'client' | 'server' = 'client') {
     this.#sink = sink;
     if (peer === 'server') this.#prefaceBytes = PREFACE.length;

@@ -1,24 +1,25 @@
 /**
  * Encodes the frames of a connection into one buffer, which is written at the end of the turn.
  *
- * Only one write is under way at a time. Meanwhile frames go into a second buffer, so a slow peer
- * holds two buffers, not one for each turn. Much output is written in parts during the turn, so the
- * buffers stay small, and only a connection with unsent bytes has a large one.
+ * Only one write is in progress at a time. Meanwhile frames go into a second buffer, so a slow peer
+ * holds two buffers, not one for each turn. Large output is written in parts during the turn. So the
+ * buffers stay small, and only a connection with unsent bytes has a large buffer.
  *
- * While a write is under way, the budget counts both buffers. It may end a connection that stalls.
+ * While a write is in progress, both buffers count against the budget, which may end a stalled
+ * connection.
  */
 import type { Clock, Connection } from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
 import { FLAG, FRAME, FRAME_HEAD_BYTES, MESSAGE_HEAD_BYTES, PAYLOAD_BYTES_MAX } from './frames.ts';
 import type { Holder, OutputBudget } from './output-budget.ts';
 
-/** Messages beyond this wait in the queues of their streams, where a budget counts them. */
+/** Maximum size of one write. Further messages wait in the queues of their streams, under a budget. */
 export const WRITE_BYTES = 64 * 1024;
-/** Further output waits for the next turn, so that a fast reader does not delay others. */
+/** Maximum writes within one turn, so that a fast reader does not delay other connections. */
 const EARLY_WRITES_MAX = 16;
 const BUFFER_BYTES_MIN = 2048;
 const OWN_BUFFER_BYTES_MAX = 8192;
-/** With room for the heads of frames and for trailers. */
+/** Includes room for frame headers and trailers. */
 const SHARED_BUFFER_BYTES = WRITE_BYTES + 8192;
 const SHARED_BUFFERS_MAX = 64;
 /** Below this, a loop is faster than `Buffer.copy`. */
@@ -33,7 +34,7 @@ export interface WriterParts {
 }
 
 export class FrameWriter implements Holder {
-  /** HPACK requires that the next header block confirms a smaller table. */
+  /** HPACK requires the next header block to confirm that the table has become smaller. */
   mustSendTableSize = false;
 
   readonly #connection: Connection;
@@ -128,7 +129,7 @@ export class FrameWriter implements Holder {
 
   evict(): void {
     this.#count(0);
-    // The caller may be writing a response of this connection.
+    // Destroy it later, because the caller may be writing a response on this connection.
     this.#clock.endOfTurn(() => this.#connection.destroy());
   }
 
@@ -205,7 +206,7 @@ export class FrameWriter implements Holder {
     return this.#freeBuffers.pop() ?? Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES);
   }
 
-  /** Returns where the payload goes. It may replace `#buffer`. */
+  /** Returns the position for the payload. The call may replace `#buffer`. */
   #beginFrame(type: number, flags: number, streamId: number, payloadBytes: number): number {
     const at = this.#end;
     if (!this.#isFlushPlanned) this.#clock.endOfTurn(this.#flush);

@@ -1,6 +1,6 @@
 /**
- * Decompresses request messages. A small message may become very large, so large ones take turns:
- * a few in each turn of the event loop, the smallest first.
+ * Decompresses request messages. A small message may become very large, so messages with a large result
+ * are queued. A few are decompressed in each turn of the event loop, the smallest first.
  */
 import { gunzipSync } from 'node:zlib';
 import type { Clock } from '../runtime/mod.ts';
@@ -15,17 +15,17 @@ const CHUNK_BYTES_MIN = 1024;
 const SIZE_BYTES = 4;
 const MAGIC = 0x1f8b;
 
-/** The size that the end of a gzip file states. The true size can only be equal or larger. */
+/** The uncompressed size from the gzip trailer. The true size can only be equal or larger. */
 export function statedSizeOf(compressed: Buffer): number {
   const at = compressed.length - SIZE_BYTES;
   return at < 0 ? 0 : compressed.readUInt32LE(at);
 }
 
-/** Returns an error if the data is not gzip, or has got an early turn by stating too small a size. */
+/** Returns an error if the data is not gzip, or states too small a size to get ahead in the queue. */
 export function gunzip(compressed: Buffer, bytesMax: number): Buffer | 'too large' | Error {
   const statedBytes = statedSizeOf(compressed);
   if (statedBytes > bytesMax && compressed.readUInt16BE(0) === MAGIC) return 'too large';
-  // With room for one more byte, the result is a single buffer that needs no copy.
+  // One extra byte makes zlib return a single buffer, which needs no copy.
   const chunkSize = Math.max(CHUNK_BYTES_MIN, Math.min(statedBytes, bytesMax) + 1);
   const maxOutputLength = Math.min(bytesMax, Math.max(statedBytes, SMALL_BYTES_MAX));
   try {

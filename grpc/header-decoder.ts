@@ -1,9 +1,9 @@
 /**
- * Decodes the request headers of one connection (HPACK, RFC 7541) into slots.
+ * Decodes the request headers of one connection (HPACK, RFC 7541) into slots (see `header-names.ts`).
  *
- * Clients send new values with every call, so whole blocks cannot be cached. A value without a slot
- * is only checked and measured. A value with a slot becomes a string once:
- * the table keeps it, and a small cache does so for clients that repeat it as a literal.
+ * Clients send new values with every call, so whole blocks cannot be cached. A value without a slot is
+ * only checked and measured. A value with a slot is converted to a string only once: the HPACK table
+ * keeps the string, and a small cache keeps it for clients that repeat the value as a literal.
  */
 import { ConnectionError, ERROR, HEADER_LIST_BYTES_MAX } from './frames.ts';
 import {
@@ -39,7 +39,7 @@ export class HeaderDecoder {
   #hasRegularField = false;
   #at = 0;
   #end = 0;
-  /** The string that was read last. */
+  /** Where the string that was read last is in its buffer. */
   #textStart = 0;
   #textEnd = 0;
   #isHuffman = false;
@@ -50,7 +50,7 @@ export class HeaderDecoder {
     this.values = Array.from({ length: names.slotCount }, () => undefined);
   }
 
-  /** Throws a `ConnectionError`: after a broken block the table is unknown. */
+  /** Throws a `ConnectionError`, because the state of the table is unknown after a broken block. */
   decode(block: Buffer, start: number, end: number): void {
     const { values } = this;
     for (let slot = 0; slot < values.length; slot++) values[slot] = undefined;

@@ -70,7 +70,7 @@ export class HeaderNames {
   readonly slotCount: number;
   readonly metadataSlots: readonly number[];
   readonly staticTable: readonly HeaderField[];
-  /** The wanted headers of plain HTTP that have a slot. */
+  /** The headers that the plain HTTP service asks for, and that have a slot. */
   readonly httpSlots: readonly (readonly [name: string, slot: number])[];
   readonly #known: readonly Buffer[];
   readonly #listed: readonly Buffer[];

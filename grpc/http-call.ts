@@ -14,7 +14,6 @@ export type ResponseHeaders = Readonly<Record<string, string>>;
 
 export interface HttpCall extends Omit<Call, 'metadata' | 'timeoutMs' | 'end'> {
   readonly head: RequestHead;
-  /** Sends a whole response, and ends the call. */
   answer(status: number, headers: ResponseHeaders, body: string): void;
   /** Begins a response of unknown length. `write` adds to its body, and `end` completes it. */
   begin(status: number, headers: ResponseHeaders): void;

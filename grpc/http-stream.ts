@@ -14,9 +14,11 @@ import type {
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface HttpOwner extends StreamOwner {
-  /** The request is answered before its end. Returns whether the answer must wait for that end. */
+  /**
+   * Discards the rest of the request's body. Returns whether the answer must wait for the body's end.
+   */
   ignoreBody(stream: HttpStream): boolean;
-  /** Without `bytes`, the length of the body is not known. */
+  /** Omit `bytes` if the length of the body is not known. */
   sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void;
 }
 
@@ -56,7 +58,7 @@ export class HttpStream extends Stream implements HttpCall {
     this.#service = service;
   }
 
-  /** Shows the head to the service. The call stays open if the body is wanted. */
+  /** Passes the request's head to the service. The call stays open if the service wants the body. */
   open(): void {
     this.reader = this.#service.open(this);
   }
@@ -95,7 +97,7 @@ export class HttpStream extends Stream implements HttpCall {
     this.onCancel?.();
   }
 
-  /** The receiver aborts this stream only when it lacks the memory for the body. */
+  /** Answers 429, because the stream is aborted only if there is no memory for the body. */
   override abort(_status: number, message: string): void {
     this.refuse(429, message);
   }

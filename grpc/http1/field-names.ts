@@ -15,7 +15,7 @@ export class FieldNames {
     for (const name of [...OWN_NAMES, ...wanted]) (this.#byLength[name.length] ??= []).push(name);
   }
 
-  /** Returns the valid name in this part of `text` in lower case, or undefined if it is not wanted. */
+  /** Returns the header name at `text[start, end)` in lower case, or undefined if it is not wanted. */
   find(text: string, start: number, end: number): string | undefined {
     const names = this.#byLength[end - start];
     if (names !== undefined) for (const name of names) if (isAt(name, text, start)) return name;

@@ -1,11 +1,11 @@
 /**
- * Reads the requests of HTTP/1.0 and HTTP/1.1 (RFC 9112). It copies nothing: an incomplete head or
- * line is not taken, and the caller offers it again with more bytes.
+ * Reads the requests of HTTP/1.0 and HTTP/1.1 (RFC 9112). It copies nothing: it leaves an incomplete
+ * head or line unread, and the caller offers it again with more bytes.
  *
- * It is strict wherever a gateway before it might see another end of the request: lines end with
+ * It is strict wherever a gateway in front could disagree about where a request ends: lines end with
  * CRLF, no header is folded, and a body has one length or is chunked.
  *
- * Bounds: `HEAD_BYTES_MAX` for a head, and for the trailers; `LINE_BYTES_MAX` before a chunk.
+ * Bounds: `HEAD_BYTES_MAX` for a head, and for the trailers; `LINE_BYTES_MAX` for a chunk's size line.
  */
 import { HEADER_LIST_BYTES_MAX } from '../frames.ts';
 import type { RefusalStatus } from '../http-call.ts';

@@ -1,8 +1,8 @@
 /**
  * Writes the responses of one HTTP/1 connection, one after the other.
  *
- * A response is gathered in the queue of its stream, which the budget for all responses counts, and
- * leaves in slices as the client reads it. A short one leaves with one write when it ends.
+ * A response is collected in the queue of its stream, where it counts against the budget for all
+ * responses. It is sent in slices as the client reads it. A short response is sent in one write.
  */
 import type { Clock, Connection } from '../../runtime/mod.ts';
 import { ByteQueue } from '../byte-queue.ts';
@@ -13,7 +13,7 @@ import type { Stream } from '../stream.ts';
 
 /** A response of up to this size needs no budget, so that a client can always be told of an error. */
 const SHORT_BYTES = 4096;
-/** Further output waits for the next turn, so that a fast reader does not delay others. */
+/** Maximum writes within one turn, so that a fast reader does not delay other connections. */
 const SLICES_PER_TURN = 16;
 const LINE_END = Buffer.from('\r\n');
 const LAST_CHUNK = Buffer.from('0\r\n\r\n');
@@ -41,7 +41,7 @@ export class ResponseWriter {
   #isLent = false;
   #isFlushPlanned = false;
 
-  /** `onSent` is called when the last byte of a response has left. */
+  /** `onSent` is called when the last byte of a response has been sent. */
   constructor(
     connection: Connection,
     parts: { readonly clock: Clock; readonly outputBudget: OutputBudget },

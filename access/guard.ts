@@ -26,7 +26,6 @@ export interface Attempt {
   readonly identify: (refusesStranger: () => boolean) => Stranger | undefined;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
-  /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
   /** The header field in which a dashboard names a person, and the rights that the person needs. */
   readonly person?: { readonly field: string; readonly needs: Attempt['needs'] } | undefined;

@@ -70,7 +70,6 @@ export interface BrokerOptions {
 }
 
 export interface Broker extends AsyncDisposable {
-  /** The address that the broker listens on. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
   readonly requests: readonly string[];

@@ -73,7 +73,6 @@ export class EscapeSender {
     this.#failures = new SampledWarning(parts, 'Cannot pass a message on to another broker group');
   }
 
-  /** The number of messages that no master has taken yet. */
   get size(): number {
     return this.#ready.size + this.#sending.size + this.#failed.size + this.#unsafe.size;
   }

@@ -32,7 +32,6 @@ export interface EscapingParts {
   readonly timers: Pick<Timers, 'deliveredMs' | 'settleAdopted' | 'walkFrom'> | undefined;
   readonly sender: EscapeSender;
   readonly escapes: Escapes;
-  /** Called when `escapes` has changed. */
   readonly onChange: () => void;
 }
 

@@ -53,7 +53,6 @@ export interface MasterSideParts {
   readonly escaped: TakenEscapes;
   readonly members: Members;
   readonly client: Pick<RemotingClient, 'request'>;
-  /** Where this broker serves clients and slaves. */
   readonly addresses: { readonly masterAddress: string; readonly masterHaAddress: string };
   /** Returns the messages that this broker passed on to other groups while it was a slave. */
   readonly ownEscapes: () => SlaveProgress['escaped'];

@@ -66,7 +66,6 @@ export class SlaveSide implements Saved<SlaveProgress> {
   /** Start time of the master that accepted a complete hand-over. Newer commits may exist. */
   #takenByStartMs: number | undefined;
   isUnsaved = false;
-  /** Whether this slave stands in for its master. */
   isActing = false;
 
   constructor(parts: SlaveSideParts) {

@@ -49,7 +49,6 @@ export interface GroupParts {
   readonly consumers: Consumers;
   readonly producers: Producers;
   readonly offsets: ConsumerOffsets;
-  /** `host:port` of this broker. */
   readonly address: string;
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
   /** Removes what all parts of the broker keep for the group (`composition/deletions.ts`). */

@@ -44,7 +44,6 @@ export interface OperationParts {
   /** Tells the other parts of the broker the names of the options that have changed. */
   readonly onConfigChanged: (names: readonly string[]) => void;
   readonly store: RetentionStore;
-  /** Deletes the queues of topics that no longer exist. */
   readonly removeUnusedTopics: () => void;
   readonly runtime: Runtime;
   readonly configFile: string | undefined;
@@ -55,7 +54,6 @@ const READ_AHEAD = new Map([
   [0, true],
   [1, false],
 ]);
-/** Options that no request can change. */
 const PROTECTED = ['configBlackList', 'brokerConfigPath', 'rocketmqHome'];
 
 export function operationHandlers(

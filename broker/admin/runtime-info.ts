@@ -47,7 +47,6 @@ export interface RuntimeFacts {
     readonly next: number;
     readonly end: number;
   }[];
-  /** Transactions that their producers have not ended. */
   readonly openTransactions: number;
   /** The number of unacknowledged POP messages, if known, and of the timed messages that record pops. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
@@ -56,11 +55,9 @@ export interface RuntimeFacts {
   readonly backups?: Readonly<Record<string, string>> | undefined;
   /** Entries for the other brokers of a group with elections. */
   readonly group?: Readonly<Record<string, string>> | undefined;
-  /** Messages with a delivery time. */
   readonly timed: {
     readonly waiting: number;
     readonly notOnWheel: number;
-    /** How late delivery is. */
     readonly lateMs: number;
   };
 }

@@ -129,7 +129,6 @@ export class Statistics {
     await this.#dropMissing(this.#round);
   }
 
-  /** Called when a topic is deleted. If it is created again, its statistics start from zero. */
   forgetTopic(topic: string): void {
     this.#histories.delete(topic);
   }

@@ -41,7 +41,6 @@ export interface StatsParts extends ProgressParts {
   readonly wallMs: () => number;
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
-  /** `host:port` of this broker. */
   readonly address: string;
 }
 

@@ -22,7 +22,6 @@ import { type CompactedOffer, StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { KEY_ID, NO_KEY } from '../keys/key.ts';
 
-/** The cluster and group that backups belong to. */
 export interface Origin {
   readonly cluster: string;
   readonly id: string;
@@ -58,7 +57,6 @@ export interface Backup extends Origin {
   readonly end: number;
   /** The link of the backup's last part. */
   readonly head: string;
-  /** The bytes that the backup added to the bucket. */
   readonly addedBytes: number;
   /** When the backup was written, by the bucket's clock; absent until the bucket has listed it. */
   readonly writtenMs?: number;
@@ -69,7 +67,6 @@ export interface Backup extends Origin {
   readonly sum: string;
 }
 
-/** The content of a manifest. */
 export interface Manifest {
   /** The restored store must use the same values for these two options. */
   readonly mappedFileSizeCommitLog: number;
@@ -266,7 +263,6 @@ function parseBackup(key: string, writtenMs: number): Backup | undefined {
   };
 }
 
-/** Where the group has the objects of its tiered storage. */
 export function tierFolderOf({ brokerClusterName, brokerName, tierId }: BrokerConfig): string {
   return folderOf('tier', { cluster: brokerClusterName, id: tierId, group: brokerName });
 }

@@ -36,17 +36,14 @@ interface CanariesParts {
   readonly clock: Clock;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
   readonly consumers: Pick<Consumers, 'find'>;
-  /** Tells the members to rebalance. */
   readonly notify: (group: ConsumerGroup) => void;
 }
 
-/** Which messages a consumer gets. */
 export interface Assignment {
   /** The SQL92 expression that selects the messages of the canary. */
   readonly messages: string;
   /** The consumer gets the messages of these versions. */
   readonly versions: readonly ConsumerVersion[];
-  /** The version of the consumer itself. */
   readonly own: ConsumerVersion;
 }
 

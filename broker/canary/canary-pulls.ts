@@ -48,7 +48,6 @@ export interface CanaryPullsParts {
   readonly wake: (queue: ConsumeQueue) => void;
 }
 
-/** The sender of a pull or a commit. */
 export interface Sender {
   readonly connection: ServerConnection;
   readonly fields: WireFields;
@@ -60,14 +59,12 @@ export interface AskedPull extends Sender {
   readonly commitOffset: number | undefined;
 }
 
-/** How one pull is served. */
 export interface CanaryPull {
   readonly filter?: VersionFilter;
   /** Set if the pull must not read at its offset. The answer then gives the consumer another offset. */
   readonly move: Move | undefined;
   /** How long to wait before the pull is served. */
   readonly pauseMs: number;
-  /** How long it may wait for messages. */
   readonly waitMsMax: number;
   noteAnswer(code: number, nextOffset: number, messages: number): void;
 }

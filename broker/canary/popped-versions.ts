@@ -33,7 +33,6 @@ interface Popping {
 
 export class PoppedVersions {
   readonly filter: VersionFilter;
-  /** Where this pop begins. */
   readonly start: number;
   readonly #assignment: Assignment;
   readonly #isOrdered: boolean;

@@ -23,7 +23,6 @@ export interface Reader {
   readonly connection: ServerConnection;
   /** For each version, the offset before which the client has received all unconsumed messages. */
   readonly given: Record<ConsumerVersion, number>;
-  /** When the client last got messages. */
   givenMs: number;
   /**
    * Set if the client was moved back from offset `from`. It may still send old commits until `untilMs`.

@@ -40,7 +40,6 @@ export interface ConsumerGroup {
   readonly broadcasting: Set<ServerConnection>;
 }
 
-/** The topics to which any member subscribes. */
 export function topicsOfMembers({
   memberTopics,
   subscriptions,
@@ -134,7 +133,6 @@ export class Consumers {
     if (found !== undefined) this.#drop(found, connection);
   }
 
-  /** Removes the client of a closed connection from all groups. */
   disconnect(connection: ServerConnection): void {
     for (const group of this.#joined.get(connection) ?? []) this.#drop(group, connection);
   }

@@ -74,7 +74,6 @@ export class DeliveryCounts {
     return this.#pairs.get(topic)?.get(group);
   }
 
-  /** The groups that have received messages of a topic. */
   groupsOf(topic: string): Iterable<string> {
     return this.#pairs.get(topic)?.keys() ?? [];
   }

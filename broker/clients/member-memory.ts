@@ -62,7 +62,6 @@ export class MemberMemory {
     this.#closeOffenders(connection);
   }
 
-  /** Removes the connection from all groups. */
   forget(connection: ServerConnection): void {
     this.#parts.consumers.disconnect(connection);
     this.#parts.producers.disconnect(connection);

@@ -29,7 +29,6 @@ export interface RefreshParts {
   readonly memory: Pick<MemberMemory, 'count' | 'requireSize'>;
 }
 
-/** What a pull names. */
 interface Reading {
   readonly group: string;
   readonly topic: string;

@@ -47,7 +47,6 @@ export function propertySubscription(
   return { ...stated, tags: [], codes: new Set() };
 }
 
-/** Returns a filter by tag hash; undefined if all messages match. */
 export function filterOf({ codes }: Subscription): ((tagsHash: number) => boolean) | undefined {
   return codes.size === 0 ? undefined : (tagsHash) => codes.has(tagsHash);
 }

@@ -279,7 +279,6 @@ function createClients(
   };
 }
 
-/** The address at which clients reach this broker. */
 export function addressOf({ brokerIP1, listenPort }: BrokerConfig): Address {
   return { host: brokerIP1, port: listenPort };
 }

@@ -245,7 +245,6 @@ function outLabels({ topic, group }: Out) {
 
 type ClientLabels = Readonly<Record<'language' | 'version' | 'protocol_type', string>>;
 
-/** Counts the members by language and version. */
 function* countKinds<L extends object>(members: Iterable<Member>, more: L) {
   const counts = new Map<string, { readonly labels: ClientLabels & L; value: number }>();
   for (const member of members) {

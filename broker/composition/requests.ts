@@ -208,7 +208,6 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
   };
 }
 
-/** Requests of operators about topics and groups. */
 function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
   const { runtime, config, store, largeBodies } = parts;
   const { clock } = runtime;
@@ -264,7 +263,6 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
   };
 }
 
-/** Requests of operators about consumers and their progress. */
 function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
   const { runtime, config, store, statistics, largeBodies } = parts;
   const { topics, groups, offsets } = parts.tables;
@@ -318,7 +316,6 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
   };
 }
 
-/** Requests of operators about the whole broker. */
 function brokerAdminHandlers(
   parts: BrokerParts,
   registration: Registration,

@@ -37,7 +37,6 @@ export class DelayProgress {
     return this.#delivered.keys();
   }
 
-  /** The offset of the next message of a level. */
   next(level: number): number {
     return this.#delivered.get(level) ?? 0;
   }

@@ -19,7 +19,6 @@ export class DelayService {
     });
   }
 
-  /** Starts or continues delivery from the saved progress. */
   start(): void {
     const { progress, store } = this.#parts;
     this.#isRunning = true;

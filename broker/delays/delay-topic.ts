@@ -10,7 +10,6 @@ import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 
-/** The queue that a message is addressed to. */
 export interface Target {
   readonly topic: Topic;
   readonly queueId: number;

@@ -54,7 +54,6 @@ type Route = (properties: PropertyList) => Destination | undefined;
 
 /** Longest sleep, because the wall clock may be changed meanwhile. */
 const SLEEP_MS_MAX = 1000;
-/** Delay before the next attempt if a message could not be stored. */
 const RETRY_MS = 100;
 
 export class DelayedQueue {
@@ -88,7 +87,6 @@ export class DelayedQueue {
     if (this.#next < progress.next(level)) progress.move(level, this.#next);
   }
 
-  /** Called when there may be messages to deliver. */
   wake(): void {
     if (this.#timer === undefined && !this.#isStopped) this.#sleep(0);
   }

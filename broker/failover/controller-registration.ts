@@ -29,7 +29,6 @@ const UNKNOWN = [
 type Decision = ResponseHeader<typeof rows, 'CONTROLLER_ELECT_MASTER'>;
 export type GroupState = ReturnType<typeof stateOf>;
 
-/** The state of a broker group, as a controller reports it. */
 export function stateOf({ body, header }: { readonly body: Buffer; readonly header: Decision }) {
   const set = body.length === 0 ? syncStateSet.fallback() : syncStateSet.decode(body);
   const { masterEpoch = 0, syncStateSetEpoch = set.syncStateSetEpoch } = header;

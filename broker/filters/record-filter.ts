@@ -10,7 +10,6 @@ const WORK_OF_VALUE = 20;
 /** The work limits: about 10 ms for one read, and about 100 ms for one message. */
 const WORK_MAX = { ofRead: 2_000_000, ofMessage: 20_000_000 };
 
-/** Passes messages for which `evaluate` is true. */
 export function recordFilter(
   properties: Pick<PropertyReader, 'find'>,
   evaluate: Evaluate,

@@ -157,7 +157,6 @@ export class MetadataJournal implements LogTable {
 
   // On a replica
 
-  /** Whether this log has records of the journal. */
   get hasRecords(): boolean {
     return this.#end > 0;
   }
@@ -168,7 +167,6 @@ export class MetadataJournal implements LogTable {
     return hasAny(records, ({ record }) => !record || (record.deletedTopics?.length ?? 0) > 0);
   }
 
-  /** Whether this broker must ask its master for a snapshot. */
   get needsSnapshot(): boolean {
     return this.#snapshotEnd === undefined;
   }

@@ -25,7 +25,6 @@ export function recordOf({ body, bornHost }: DecodedRecord): JournalRecord | und
   return bornHost.port === NO_CLIENT.port ? decodeOwn(journalRecord, body) : undefined;
 }
 
-/** Whether an unconfirmed record from `logOffset` on deletes a topic. */
 export function hasUnconfirmedDeletion(store: QueueStore, logOffset: number): boolean {
   for (const start of store.unconfirmedOf(journalQueue(store))) {
     const message = start < logOffset ? undefined : findMessage(store, start);

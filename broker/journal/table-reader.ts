@@ -87,7 +87,6 @@ export class TableReader {
     return this.#state === 'loaded' || !this.#table.isFollowing();
   }
 
-  /** The queue offset of the next record of the topic with this index. */
   nextOf(index: number): number {
     return (this.#sources[index] as Source).next;
   }

@@ -14,10 +14,8 @@ export interface RoleService {
 const MASTER_ID = 0;
 
 export class BrokerRole {
-  /** The broker's id in its group. */
   #brokerId: number;
   #isRunning = false;
-  /** How often the role has changed. */
   changes = 0;
   /** True for a moment after an election, while the group's address moves its clients. */
   isNew = false;

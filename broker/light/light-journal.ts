@@ -28,7 +28,6 @@ export class LightJournal implements LogTable {
   /** Commits that are not in the log yet, by group and queue. */
   #unsaved = new Map<string, Map<string, JournalChange>>();
   readonly #answers: Answers;
-  /** Whether this turn has appended changes. */
   #hasAppended = false;
   #mustMark = false;
 

@@ -81,7 +81,6 @@ export class LightPulls {
     };
   }
 
-  /** `name` is the name of the light queue. */
   pull(request: PullRequest, name: string): Promise<PullResponse> | typeof NO_ANSWER {
     const { clock, lostOffsets, quotas } = this.#parts;
     const { command, connection, header } = request;
@@ -128,7 +127,6 @@ export class LightPulls {
     if (waited !== undefined) this.#grown.add(waited);
   }
 
-  /** Answers the pulls whose queues have grown. */
   wake(): void {
     if (this.#grown.size === 0) return;
     for (const waited of this.#grown) this.#polling.onArrival(waited);

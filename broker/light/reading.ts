@@ -37,7 +37,6 @@ export interface LightMessages {
   readonly nextOffset: number;
 }
 
-/** How many entries a query looks at. */
 export function examinedBy({ matches, messagesMax }: LightQuery): number {
   return matches === undefined ? messagesMax : Math.max(messagesMax, EXAMINED_MAX);
 }

@@ -28,7 +28,6 @@ const REFUSALS: Readonly<Record<TenantLimit, readonly [FailureName, unit: string
   receiveBytes: ['FlowControl', 'bytes a second'],
 };
 
-/** One limit of one tenant. */
 export class Use {
   readonly tenant: string;
   readonly limit: TenantLimit;

@@ -59,7 +59,6 @@ export class LogBytes {
   readonly #parts: LogBytesParts;
   readonly #payers: Payers;
   readonly #path: string;
-  /** The files by their start offset. */
   readonly #files = new Map<number, FileCount>();
   /** The prefixes by which the files were counted; undefined before the first count. */
   #prefixes: Prefixes | undefined;

@@ -45,7 +45,6 @@ type Names = Shared | 'POP_LITE_MESSAGE' | 'LITE_SUBSCRIPTION_CTL';
 type PopHeader = Request<Table, 'POP_LITE_MESSAGE'>['header'];
 type AckHeader = Request<Table, 'ACK_MESSAGE'>['header'];
 
-/** The popped message that a request is about. */
 interface Target {
   readonly queue: LightQueue | undefined;
   readonly group: string;

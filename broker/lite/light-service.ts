@@ -68,7 +68,6 @@ export class LightService {
     return this.#upkeep.appendMissingEnds();
   }
 
-  /** Serves the consumers that wait for the messages that have arrived. */
   #wake(): void {
     this.pulls.wake();
     this.lite.wakeSoon();

@@ -10,7 +10,6 @@ import type { ServerConnection } from '../../remoting/mod.ts';
 import { NameIndex, NO_NUMBER } from '../../store/mod.ts';
 import type { HeldRequest } from '../clients/held-requests.ts';
 
-/** A request that waits for messages. */
 export interface WaitingPop extends HeldRequest {
   readonly client: LiteClient | undefined;
   /** The subscriber in whose list this pop waits. */

@@ -16,7 +16,6 @@ import type { Topic } from '../topics/topic.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 import type { LiteClient, LiteGroup, Subscriber, WaitingPop } from './lite-group.ts';
 
-/** The memory of a waiting pop. */
 const HELD_BYTES = 2048;
 /** A lite topic that cannot be read now is tried again after this time. */
 const RETRY_MS = 200;

@@ -59,7 +59,6 @@ export class MetadataFile<T> implements SavedFile<T> {
   /** True if `load` found no file, or only a version older than the last saved one. */
   isLost = false;
   isProtected = false;
-  /** The version that is being written. */
   #next: NextVersion | undefined;
 
   constructor(parts: FileParts, path: string, codec: TableCodec<T>) {

@@ -1,7 +1,6 @@
 /** A table and its file. Saves the table when it has changed, and again after a failure. */
 import { DiskError, type Log } from '../../runtime/mod.ts';
 
-/** A table that knows whether it has unsaved changes. */
 export interface Saved<T> {
   isUnsaved: boolean;
   load(content: T): void;

@@ -185,7 +185,6 @@ function keyOf({ counter, stateVersion, timestamp }: DataVersion): string {
   return `${counter} ${stateVersion} ${timestamp}`;
 }
 
-/** A file of lines that is only appended to or emptied. */
 class LineFile {
   readonly #parts: FileParts;
   readonly #folder: string;

@@ -4,7 +4,6 @@ import { Changes } from './recent-changes.ts';
 
 export class UsersTable<V> {
   readonly changes = new Changes();
-  /** Grows with each change. */
   version = 0;
   readonly #entries = new Map<string, V>();
   readonly #textOf: (value: V) => string;

@@ -173,7 +173,6 @@ export class ConsumerOffsets {
       : this.#resets.get(keyOf(topic, group))?.get(queueId);
   }
 
-  /** Returns and removes a pending reset, to send it to the group. */
   takeReset(topic: string, group: string, queueId: number): number | undefined {
     const offset = this.findReset(topic, group, queueId);
     if (offset === undefined) return undefined;

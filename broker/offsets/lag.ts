@@ -66,7 +66,6 @@ interface Measurement {
   /** The readers to measure next, and the disk read that they wait for. */
   next: Reader[];
   load: Promise<void> | undefined;
-  /** The time of its latest step. */
   atMs: number;
   /** Number of groups without members that were omitted because there are too many. */
   groupsLeftOut: number;
@@ -256,7 +255,6 @@ class Oldest {
   }
 }
 
-/** Store times of messages, each read once and remembered. */
 class StoreTimes {
   readonly #store: LagParts['store'];
   /**

@@ -61,7 +61,6 @@ export interface LostOffsetsParts {
 
 type Watch = NonNullable<LossEntry['watch']>;
 
-/** What exists only while offsets are checked. */
 interface Checks {
   readonly watch: Watch;
   readonly ends: QueueEnds;

@@ -37,7 +37,6 @@ export function dueTimeOf(entryMs: number, storeMs: number, delayMs: number): nu
   return isDelay && difference > 255 ? entryMs : recordMs;
 }
 
-/** Parses text such as `1s 5s 10m`. */
 function parseDelayLevels(text: string): number[] {
   return text.split(' ').map((delay) => {
     return Number(delay.slice(0, -1)) * (UNITS_MS[delay.slice(-1)] ?? Number.NaN);

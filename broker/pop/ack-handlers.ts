@@ -25,7 +25,6 @@ import { type GroupQueue, type PopState, unusedPopMs } from './state.ts';
 
 type Names = 'ACK_MESSAGE' | 'BATCH_ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME';
 
-/** The pop that a request is about. */
 interface Target extends Pick<PopHandle, 'startOffset' | 'popMs' | 'reviveQueueId'> {
   readonly queue: GroupQueue | undefined;
 }

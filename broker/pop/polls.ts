@@ -28,7 +28,6 @@ export interface Poll {
    * Searches again. If the poll keeps waiting, returns the milliseconds until it should search again.
    */
   attempt(): 'ended' | number;
-  /** Ends the poll without messages. */
   giveUp(): void;
 }
 

@@ -24,7 +24,6 @@ import { PopState } from './state.ts';
 type Table = typeof brokerRequests;
 type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 'POP_ROLLBACK';
 
-/** A request that may wait for messages. */
 interface Search<T> {
   /** The `loading` of the search's last selection. */
   loading: Loading | undefined;

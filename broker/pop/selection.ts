@@ -52,7 +52,6 @@ interface Selecting {
   readonly polls: Pick<Polls, 'wakeGroup'>;
 }
 
-/** The selected messages of one queue. */
 export interface Batch {
   readonly queue: GroupQueue;
   readonly stored: ConsumeQueue;
@@ -91,13 +90,11 @@ export class Selection {
   readonly batches: Batch[] = [];
   /** Number of messages that remain in the queues. */
   rest = 0;
-  /** The size of the selected records. */
   bytes = 0;
   /** Milliseconds until messages may become available without a new arrival. */
   againMs: number = Number.POSITIVE_INFINITY;
   /** Set if a queue is loading messages that may belong in this selection. */
   loading: Loading | undefined;
-  /** Set if the group has a canary. */
   readonly assignment: Assignment | undefined;
   readonly #parts: PopParts;
   readonly #polls: Selecting['polls'];

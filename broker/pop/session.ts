@@ -36,7 +36,6 @@ const RETRY_MS = 20;
 /** Yields `pause` after a slice, and `wait` if it cannot go on at once. */
 export type Steps = Generator<'wait' | 'pause' | void>;
 
-/** What requests need of a session. */
 export interface ServedSession {
   readonly state: PopState;
   readonly journal: Pick<Journal, 'hasUnsaved' | 'keepMessage'>;
@@ -58,7 +57,6 @@ export class Session implements ServedSession {
   #checkTimer: Timer | undefined;
   #exportTimer: Timer | undefined;
   #reviveTimer: Timer | undefined;
-  /** The time for which `#reviveTimer` is set. */
   #reviveMs = Number.POSITIVE_INFINITY;
   #hasFailed = false;
   #isStopped = false;

@@ -38,7 +38,6 @@ export interface Checkpoint extends Popped {
   dueMs: number;
 }
 
-/** One group in one queue. */
 export class GroupQueue {
   readonly topic: string;
   readonly group: string;
@@ -105,7 +104,6 @@ export class PopState {
   readonly #due = new DueMessages(Number.POSITIVE_INFINITY);
   #lastId = 0;
 
-  /** Number of checkpoints with messages in flight. */
   get openCount(): number {
     return this.#open.size;
   }
@@ -156,7 +154,6 @@ export class PopState {
     return this.#queues.get(`${topic}@${group}`);
   }
 
-  /** Created if missing. */
   queue(topic: string, group: string, queueId: number): GroupQueue {
     const key = `${topic}@${group}`;
     const queues = this.#queues.get(key) ?? new Map<number, GroupQueue>();

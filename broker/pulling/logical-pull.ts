@@ -32,7 +32,6 @@ const { PULL_NOT_FOUND, PULL_OFFSET_MOVED, PULL_RETRY_IMMEDIATELY } = responseCo
 /** How long a consumer at the end of a queue that is moving waits before it asks again. */
 const MOVING_MS = 200;
 
-/** A part of a logical queue, and the wanted offset in it. */
 interface Place {
   readonly queue: LogicalQueue;
   readonly part: QueuePart;

@@ -87,7 +87,6 @@ export class LongPolling {
     }
   }
 
-  /** Checks all waiting pulls again. */
   wakeAll(): void {
     for (const queue of new Set(this.held.all().map((pull) => pull.queue))) this.onArrival(queue);
   }

@@ -27,7 +27,6 @@ export interface Asked {
   readonly isBinary: boolean;
 }
 
-/** The result of a pull. */
 export interface Outcome {
   readonly status: PullStatus;
   readonly bodyBytes: number;
@@ -44,7 +43,6 @@ export interface Outcome {
   readonly offsetDelta: number | undefined;
 }
 
-/** The response code for the result of a pull. */
 export function codeOf(status: PullStatus, offset: number): number {
   switch (status) {
     case 'FOUND':

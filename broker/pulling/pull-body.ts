@@ -9,7 +9,6 @@ import type { ServerConnection } from '../../remoting/mod.ts';
 import type { DeliveryStore, QueueRead } from '../../store/mod.ts';
 import { PULL_HEADER_BYTES_MAX } from './pull-answer.ts';
 
-/** Encodes the header at `at`; returns its end. */
 export type PutHeader = (output: Buffer, at: number) => number;
 
 /**

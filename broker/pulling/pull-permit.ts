@@ -58,7 +58,6 @@ export interface Terms {
   readonly zone?: string | undefined;
 }
 
-/** The requested queue and the client. */
 interface Place {
   readonly queueId: number;
   readonly client: Address;

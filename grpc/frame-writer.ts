@@ -133,7 +133,6 @@ export class FrameWriter implements Holder {
     this.#clock.endOfTurn(() => this.#connection.destroy());
   }
 
-  /** Frees the buffers that are not in use. */
   trim(): void {
     this.#other = NO_BYTES;
     if (this.#end === 0) this.#buffer = NO_BYTES;

@@ -66,7 +66,6 @@ export class ConnectionError extends Error {
   }
 }
 
-/** A stream id or a window increment, without the reserved bit. */
 export function readInt31(buffer: Buffer, at: number): number {
   return buffer.readInt32BE(at) & INT31_MAX;
 }

@@ -27,7 +27,6 @@ export class HeaderDecoder {
   readonly values: HeaderValue[];
   /** The names and values of the listed fields, alternating. Fields beyond the size limit are missing. */
   readonly listed: string[] = [];
-  /** The size of the last block's fields. */
   listBytes = 0;
   /** The last block has a forbidden name or value, or a pseudo-header that is repeated or comes late. */
   isMalformed = false;

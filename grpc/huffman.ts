@@ -4,7 +4,7 @@
  */
 import { ConnectionError, ERROR } from './frames.ts';
 
-/** By symbol. The last symbol means "end of string" and must not be sent. */
+/** The code length of each symbol. The last symbol means "end of string" and must not be sent. */
 export const CODE_BITS: readonly number[] = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28,
   28, 28, 28, 28, 28, 28, 28, 28, 6, 10, 10, 12, 13, 6, 8, 11, 10, 10, 8, 11, 8, 6, 6, 6, 5, 5, 5,
@@ -22,7 +22,7 @@ const CODE_BITS_MAX = 30;
 
 /** Symbols by their code, with a 1 bit in front of the code to mark its length. */
 const symbols = new Map<number, number>();
-/** By the next 8 bits: `symbol << 8 | bits`, or 0 when the code is longer. */
+/** Indexed by the next 8 bits of input: `symbol << 8 | bits`, or 0 if the code is longer. */
 const shortCodes = new Uint16Array(256);
 for (let bits = 1, code = 0; bits <= CODE_BITS_MAX; bits++, code *= 2) {
   for (
@@ -62,7 +62,7 @@ export function decodeHuffman(source: Buffer, start: number, end: number, target
   return isDone ? count : decodeBitByBit(source.subarray(start, end), target);
 }
 
-/** For strings with a rare symbol or an error. */
+/** The slow path, for strings with a rare symbol or an error. */
 function decodeBitByBit(source: Buffer, target: Buffer): number {
   let count = 0;
   let code = 1;

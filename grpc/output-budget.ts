@@ -3,7 +3,7 @@ import { type Clock, findFirst } from '../runtime/mod.ts';
 import type { Budget } from './byte-queue.ts';
 
 export interface Holder {
-  /** Gives the holder's memory back, and calls `forget`. */
+  /** Must free the holder's memory and call `forget`. */
   evict(): void;
 }
 
@@ -33,9 +33,9 @@ export class OutputBudget implements Budget {
   }
 
   /**
-   * Ends stalled holders until a response of this size may be queued. Returns false if that is not
-   * enough. Larger responses must leave more memory free, so that their slow readers do not delay
-   * smaller responses.
+   * Evicts stalled holders until a response of this size may be queued. Returns false if that is not
+   * enough. A larger response must leave more memory free, so that its slow reader does not delay small
+   * responses.
    */
   makeRoom(bytes: number): boolean {
     const neededBytes = Math.min(this.#totalBytes / 8 + 4 * bytes, this.#totalBytes / 2);
@@ -43,7 +43,7 @@ export class OutputBudget implements Budget {
     return true;
   }
 
-  /** Ends the holder that has stalled longest. Returns false if no holder but `needy` has stalled. */
+  /** Evicts the holder that has stalled longest, other than `needy`. Returns false if there is none. */
   evictStalled(needy?: Holder): boolean {
     const [holder, progressMs = 0] = findFirst(this.#progressMs, ([one]) => one !== needy) ?? [];
     if (holder === undefined || this.#clock.monotonicMs() - progressMs < STALL_MS) return false;

@@ -1,12 +1,12 @@
 /**
  * Cuts the DATA of streams into gRPC messages and gives them to their methods.
  *
- * A method that takes one message gets it when the request has ended, so a request with two
- * messages has no effect. A message is copied only if it spans frames, if the end of its request
- * comes in a later read, or if it waits for its turn. All copies share one budget. When it is used
- * up, the call with one of the largest unfinished messages fails.
+ * A method that takes one message gets it when the request has ended, so a request with two messages
+ * has no effect. A message is copied only if it spans frames, if the end of its request comes in a
+ * later read, or if it waits for its turn. All copies share one budget. When it is used up, the call
+ * with one of the largest unfinished messages fails.
  *
- * The body of a plain HTTP request gets the head of a gRPC message, and is then treated like one.
+ * The body of a plain HTTP request gets a gRPC message header, and is then treated like a gRPC message.
  */
 import { type Address, type Clock, DueWork, Holders } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
@@ -18,7 +18,7 @@ import type { Stream } from './stream.ts';
 
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 
-/** A larger request may be a batch that takes long to decode, so such requests take turns. */
+/** A larger request may be a batch that takes long to decode, so it is queued and waits for its turn. */
 export const CHEAP_BYTES_MAX = 4096;
 const EMPTY_MESSAGE = Buffer.alloc(MESSAGE_HEAD_BYTES);
 
@@ -26,12 +26,11 @@ export class Receiver {
   readonly #messageBytesMax: number;
   readonly #budget: Budget;
   readonly #gzipTurns: GzipTurns;
-  /** There is one lane for each message size, in powers of two. */
+  /** Queues the large requests, separately for each power of two of their size. */
   readonly #largeTurns: DueWork<Stream>;
   readonly #onEvicted: (remote: Address) => void;
   /** Streams whose `request` may point into the current read. */
   readonly #borrowers: Stream[] = [];
-  /** Streams with an `input`. */
   readonly #holders = new Holders<Stream>(({ input }) => sizeOf(input));
 
   constructor(
@@ -151,7 +150,7 @@ export class Receiver {
     return stop;
   }
 
-  /** Repeats `append` while larger messages can make room. Returns false if the call has failed. */
+  /** Retries `append` after evicting larger messages. Returns false if this call has failed instead. */
   #append(stream: Stream, append: () => boolean): boolean {
     while (!append()) {
       const largest = this.#holders.largest(stream);
@@ -207,7 +206,7 @@ export class Receiver {
   #deliver(stream: Stream, buffer: Buffer, at: number): void {
     const isCompressed = buffer[at] !== 0;
     const bytes = isCompressed ? statedSizeOf(contentAt(buffer, at)) : framedBytesAt(buffer, at);
-    // The messages of a client stream must keep their order.
+    // A client stream is never queued, because its messages must keep their order.
     if (bytes <= CHEAP_BYTES_MAX || stream.method.isClientStream) {
       this.#handle(stream, buffer, at);
       return;
@@ -254,7 +253,7 @@ function framedBytesAt(buffer: Buffer, at: number): number {
   return MESSAGE_HEAD_BYTES + buffer.readUInt32BE(at + 1);
 }
 
-/** The size that a message will have. */
+/** The full size of the message that is arriving, according to its header. */
 function sizeOf(input: ByteQueue | undefined): number {
   return input === undefined || input.length < MESSAGE_HEAD_BYTES
     ? 0

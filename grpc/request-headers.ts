@@ -76,7 +76,7 @@ export class RequestHeaders extends HeaderDecoder {
     return typeof value === 'number' ? value : Infinity;
   }
 
-  /** The same array as for the previous call, unless a value has changed. */
+  /** Returns the same array as for the previous call, unless a value has changed. */
   get metadata(): readonly (string | undefined)[] {
     const slots = this.#metadataSlots;
     for (let index = 0; index < slots.length; index++) {

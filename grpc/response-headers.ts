@@ -3,7 +3,7 @@
  * every connection.
  */
 
-/** Clients accept 8 KiB of trailers by default, and a character takes up to 9 bytes. */
+/** Clients accept 8 KiB of trailers by default, and an encoded character takes up to 9 bytes. */
 const MESSAGE_CHARACTERS_MAX = 800;
 
 /** Indexes of the static table: 8 is `:status: 200`, 31 is the name `content-type`. */
@@ -31,7 +31,6 @@ export function refusalHeaders(httpStatus: number, status: number, message: stri
   ]);
 }
 
-/** The head of a response to a plain HTTP request. */
 export function httpHeaders(status: number, headers: Readonly<Record<string, string>>): Buffer {
   let block = literalOf(':status', String(status));
   for (const name in headers) block += literalOf(name, headers[name] ?? '');
@@ -46,7 +45,7 @@ function literalOf(name: string, value: string): string {
   return `\0${String.fromCharCode(name.length)}${name}${String.fromCharCode(value.length)}${value}`;
 }
 
-/** HTTP/2 forbids a space at either end of a value. */
+/** Also encodes a space at either end of the text, because HTTP/2 forbids it in a value. */
 function encodePercent(message: string): string {
   const text = message.slice(0, MESSAGE_CHARACTERS_MAX).toWellFormed();
   return text.replaceAll(/[^ -$&-~]+|^ | $/g, (part) => encodeURIComponent(part));

@@ -30,7 +30,7 @@ export class Sender {
   readonly #writer: FrameWriter;
   readonly #budget: OutputBudget;
   readonly #onFinished: (stream: Stream) => void;
-  /** Streams with a queue, except those that wait for their own window. */
+  /** Streams with queued output, except those that wait for their own flow-control window. */
   readonly #waiting = new Set<Stream>();
   #window = DEFAULT_WINDOW_BYTES;
   #initialWindow = DEFAULT_WINDOW_BYTES;
@@ -85,7 +85,7 @@ export class Sender {
     this.#onFinished(stream);
   }
 
-  /** A client that is still sending is told to stop (RFC 9113, section 8.1). */
+  /** Also resets the stream if the client is still sending (RFC 9113, section 8.1). */
   sendLastHeaders(streamId: number, block: Buffer, hasRequestEnded: boolean): void {
     this.#writer.writeHeaders(streamId, FLAG.END_STREAM, block);
     if (!hasRequestEnded) this.#writer.writeNumber(FRAME.RST_STREAM, streamId, ERROR.NONE);
@@ -114,7 +114,7 @@ export class Sender {
   /** Call it after a window has grown or a write has been sent. */
   sendQueued(isClosing = false): void {
     if (this.#waiting.size === 0) return;
-    // The loop also visits the streams that it adds again.
+    // A stream that is added again in this loop is visited again.
     for (const stream of this.#waiting) {
       if (this.#window === 0 || !(isClosing || this.#writer.makeRoom(PAYLOAD_BYTES_MAX))) return;
       this.#waiting.delete(stream);

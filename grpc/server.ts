@@ -33,37 +33,37 @@ import type { SharedParts } from './streams.ts';
 const BUDGET_BYTES = 256 * 1024 * 1024;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 
-/** The part of a budget that the unread input of HTTP/1 gets for itself. */
+/** The budget for unread HTTP/1 input, as a fraction of the budget size. */
 const UNREAD_SHARE = 1 / 4;
 
 type AnySession = Session | Http1Session;
 
 export interface GrpcServerOptions {
-  /** By path, such as `/package.Service/Method`. */
+  /** The methods by their path, such as `/package.Service/Method`. */
   readonly methods: ReadonlyMap<string, Method>;
   /** Gets the requests that have neither the path of a method nor the content type of gRPC. */
   readonly http?: HttpService;
   /** The names of the request headers that `Call.metadata` contains, in lower case. */
   readonly metadataNames: readonly string[];
-  /** For a request message, before and after decompression. */
+  /** Maximum size of a request message, both before and after decompression. */
   readonly messageBytesMax: number;
   /**
-   * After this time, a connection without calls is drained, a connection that answers no PING is cut,
-   * and a call whose client stopped in the middle of a message is reset. 0: never.
+   * After this time, a connection without calls is drained, a connection that answers no PING is
+   * closed, and a call whose client stopped in the middle of a message is reset. 0 turns this off.
    */
   readonly idleMs: number;
   /** The limit for connections that have made a call. */
   readonly connectionsMax?: number;
-  /** The limit if all connections have TLS. */
+  /** The limit for connections if all of them use TLS. */
   readonly tlsConnectionsMax?: number;
-  /** Called for each connection that is closed at that limit, and each call that fails for memory. */
+  /** Called for each connection closed at the connection limit, and each call that fails for memory. */
   readonly onDropped?: (
     limit: 'grpcConnections' | 'grpcRequests' | 'grpcResponses',
     remote: Address,
   ) => void;
   /** The size of each memory budget. By default 256 MiB, or two of the largest messages. */
   readonly budgetBytes?: number;
-  /** Pays for a connection until a method gives it another account. */
+  /** The account that is charged for a connection until a method assigns another account. */
   readonly firstAccount?: TimeAccount | undefined;
 }
 

@@ -28,18 +28,17 @@ import {
 import { readSettings, SERVER_SETTINGS } from './settings.ts';
 import { type SharedParts, Streams } from './streams.ts';
 
-/** The number of sweeps per `idleMs`. */
+/** How often the server checks its connections (a "sweep") within `idleMs`. */
 export const SWEEPS = 8;
 /** How long the second GOAWAY waits for the answer to the PING. */
 const DRAIN_PING_MS = 2000;
 const DRAIN_PING = Buffer.from('draining');
 const LIVENESS_PING = Buffer.from('liveness');
-/** Flow control does not limit headers and acknowledgements, so above this, input is paused. */
+/** Input is paused above this much unsent output. Flow control does not limit headers and acks. */
 const PAUSE_BYTES = 8 * WRITE_BYTES;
 
 export interface SessionOwner {
   onFirstCall(): void;
-  /** The connection has closed. */
   onEnd(): void;
 }
 
@@ -170,7 +169,6 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     this.#closeWith(ERROR.NONE, '');
   }
 
-  /** Ends the connection because the server is at a limit. */
   refuse(reason: string): void {
     this.#closeWith(ERROR.ENHANCE_YOUR_CALM, reason);
   }

@@ -1,6 +1,7 @@
 /**
  * An HTTP/2 stream, which a service sees as a `Call`. It is the only object made for a call, so it
- * holds the state of both directions: `Receiver` changes one half, `Sender` the other.
+ * holds the state of both directions: `Receiver` changes the input fields, and `Sender` the output
+ * fields.
  */
 import { type Address, type TimeAccount, type TlsPeer } from '../runtime/mod.ts';
 import type { ByteQueue } from './byte-queue.ts';
@@ -29,7 +30,7 @@ export class Stream implements Call {
   readonly isGzip: boolean;
   isOpen = true;
   onCancel: (() => void) | undefined;
-  /** Sweeps since a part of a message was received or sent. */
+  /** The number of sweeps since a part of a message was last received or sent. */
   stalledSweeps = 0;
 
   /** By the monotonic clock. */
@@ -38,7 +39,7 @@ export class Stream implements Call {
   hasRequestEnded = false;
   /** The part of `content-length` that has not arrived yet. */
   missingBytes: number | undefined;
-  /** Received since the last WINDOW_UPDATE. */
+  /** The bytes received since the last WINDOW_UPDATE. */
   receivedBytes = 0;
   /** A copy of the message that is arriving, with its head. */
   input: ByteQueue | undefined;
@@ -81,7 +82,7 @@ export class Stream implements Call {
     return this.#owner.hasRoomFor(bytes);
   }
 
-  /** Whether the client has yet to send the rest of a message, or a window for the response. */
+  /** Whether the stream waits for the rest of a message, or for the client to open its window. */
   get isWaitingForClient(): boolean {
     if (this.input !== undefined || this.output !== undefined) return true;
     return !this.hasRequestEnded && !this.method.isClientStream;

@@ -1,8 +1,8 @@
 /**
  * The open streams of one connection, and the frames that belong to a stream.
  *
- * A stream is forgotten when its trailers are written or it is reset. Later frames for it are
- * ignored, because the client may have sent them before it knew. Input is used up as it arrives,
+ * A stream is forgotten when its trailers are written or it is reset. Later frames for it are ignored,
+ * because the client may have sent them before it learned of the end. Input is consumed as it arrives,
  * so receive windows are refilled at once and a client cannot overrun them.
  */
 import {
@@ -38,7 +38,6 @@ import { httpHeaders, refusalHeaders, trailersOf } from './response-headers.ts';
 import { Sender } from './sender.ts';
 import { Stream } from './stream.ts';
 
-/** What all connections of a server share. */
 export interface SharedParts {
   readonly clock: Clock;
   readonly internalErrors: InternalErrors;
@@ -90,7 +89,7 @@ export class Streams implements HttpOwner {
     return this.#parts.outputBudget.makeRoom(bytes);
   }
 
-  /** After an early answer, curl 7 waits for ever, or drops the answer if a reset follows. */
+  /** Delays the answer. After an early answer, curl 7 hangs, or drops the answer if a reset follows. */
   ignoreBody(stream: HttpStream): boolean {
     this.#parts.receiver.release(stream);
     return true;
@@ -116,7 +115,7 @@ export class Streams implements HttpOwner {
   onHeaders(frame: Frame): void {
     const id = frame.streamId;
     const isLast = (frame.flags & FLAG.END_STREAM) !== 0;
-    // Even a block that is ignored changes the HPACK table.
+    // Decode every block, because even an ignored block changes the HPACK table.
     this.#headers.decode(frame.buffer, frame.start, frame.end);
     if (id > this.#lastSeenId && (id & 1) === 1) {
       this.#lastSeenId = id;
@@ -168,7 +167,7 @@ export class Streams implements HttpOwner {
     }
   }
 
-  /** Without this, a client could hold its share of the budgets for ever. */
+  /** Resets stalled streams, so that a client cannot hold its share of the budgets for ever. */
   resetStalled(sweepsMax: number): void {
     for (const stream of this.open.values()) {
       stream.stalledSweeps = stream.isWaitingForClient ? stream.stalledSweeps + 1 : 0;
@@ -273,7 +272,10 @@ export class Streams implements HttpOwner {
     this.#reset(id, code);
   }
 
-  /** Clients report this code as RESOURCE_EXHAUSTED. `onCancel` must not run inside `write`. */
+  /**
+   * Resets with a code that clients report as RESOURCE_EXHAUSTED. Runs `onCancel` later, not in
+   * `write`.
+   */
   evict(stream: Stream): void {
     const wasOpen = stream.isOpen;
     this.#parts.onEvicted(this.remote);

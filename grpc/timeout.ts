@@ -1,7 +1,7 @@
 /** The value of `grpc-timeout`: digits, and a letter for the unit. */
 
 export const INVALID_TIMEOUT = -1;
-/** The protocol allows 8, but grpc-js can round up to 100000000. */
+/** The protocol allows 8 digits, but grpc-js can round up to 100000000. */
 const DIGITS_MAX = 9;
 const UNIT_NANOSECONDS = new Map(
   Object.entries({ n: 1, u: 1e3, m: 1e6, S: 1e9, M: 60e9, H: 3600e9 }).map(

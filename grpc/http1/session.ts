@@ -1,6 +1,6 @@
 /**
- * One HTTP/1 connection. It serves one request at a time: the next one is read when the response has
- * left. Meanwhile it reads on up to a bound, to notice a client that hangs up.
+ * One HTTP/1 connection. It serves one request at a time: the next request is read when the response
+ * has been sent. Meanwhile it buffers a limited amount of input, to notice a client that hangs up.
  *
  * If a request is answered before its body has arrived, the connection is closed after the response.
  */
@@ -31,9 +31,9 @@ import {
 import { ResponseWriter } from './response-writer.ts';
 import type { InputHolder, UnreadInput } from './unread-input.ts';
 
-/** A head must be complete by the second sweep. */
+/** A request's head must be complete by the second sweep, the server's periodic check of connections. */
 const HEAD_SWEEPS_MAX = 1;
-/** A connection that must leave waits this long for a request that may be on its way. */
+/** A draining connection waits this long for a request that the client may have sent already. */
 const DRAIN_MS = 500;
 const UNREADABLE: Http1Request = {
   head: { method: '', target: '', headers: new Map() },
@@ -57,7 +57,7 @@ export class Http1Session
   closed = false;
   account: TimeAccount | undefined;
   unread: ByteQueue | undefined;
-  /** Sweeps without a request. */
+  /** The number of sweeps since the last request. */
   quietSweeps = 0;
 
   readonly #parts: Http1Parts;
@@ -65,7 +65,7 @@ export class Http1Session
   readonly #owner: SessionOwner;
   readonly #reader: RequestReader;
   readonly #writer: ResponseWriter;
-  /** From the head of a request until its response has left. */
+  /** The current request, from its head until its response has been sent. */
   #stream: HttpStream | undefined;
   /** A short body that came in one piece. It is passed on within the same read, and needs no budget. */
   #shortBody: Buffer | undefined;
@@ -104,7 +104,7 @@ export class Http1Session
     if (this.unread === undefined) {
       const taken = this.#read(bytes);
       if (taken < bytes.length) this.#keep(bytes.subarray(taken));
-      // The request may have been answered before the following input was stored.
+      // If the request was answered at once, schedule the reading of the input that was just stored.
       if (taken > 0 && this.#stream === undefined) this.#planNext();
     } else {
       this.#keep(bytes);
@@ -196,7 +196,7 @@ export class Http1Session
     if (!this.#writer.end(stream)) this.evict(stream);
   }
 
-  /** `onCancel` must not run inside `write`. */
+  /** Delays `onCancel` to the end of the turn, because it must not run inside `write`. */
   evict(stream: Stream): void {
     if (stream.isOpen) this.#parts.clock.endOfTurn(() => stream.onCancel?.());
     stream.isOpen = false;
@@ -219,7 +219,6 @@ export class Http1Session
     this.#connection.close();
   }
 
-  /** Ends the connection because the server is at a limit. */
   refuse(reason: string): void {
     if (this.#stream !== undefined) this.#refuse(429, reason);
     this.close();

@@ -1,8 +1,8 @@
 /**
  * The input of HTTP/1 connections that cannot be read yet: an incomplete head, or requests that wait
- * for an earlier one or for their turn.
+ * for an earlier request or for their turn.
  *
- * Bound: all connections share one budget. When it is used up, one of the largest holders loses its input.
+ * Bound: all connections share one budget. When it is used up, a connection with much input loses it.
  */
 import { Holders } from '../../runtime/mod.ts';
 import { type Budget, ByteQueue } from '../byte-queue.ts';

@@ -44,12 +44,12 @@ interface Named {
   readonly name: string;
 }
 
-/** What a call shows to sign in. */
+/** The credentials that a call presents to sign in. */
 export interface Shown extends Pick<Claim, 'userName' | 'token' | 'isSignedWith' | 'whyOld'> {
   readonly clientId: string;
   /** Why the call is refused without a check. */
   readonly whyRefused?: string | undefined;
-  /** The status for a missing right, and for a proof that is not checked because of earlier guesses. */
+  /** The status if a right is missing, and if the check is skipped after too many failed sign-ins. */
   readonly codes: { readonly denied: CodeName; readonly unchecked: CodeName };
   /** The size of the call's request. */
   readonly bytes: number;
@@ -78,7 +78,7 @@ const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] 
   ],
   Heartbeat: groupIfAny,
   NotifyClientTermination: groupIfAny,
-  // A request whose messages have different topics is refused later.
+  // Checks only the first topic. A request whose messages have different topics is refused later.
   SendMessage: ({ messages: [first] }) => (first === undefined ? [] : [topic(first.topic, 'pub')]),
   EndTransaction: (request) => [topic(request.topic, 'pub')],
   RecallMessage: (request) => [topic(request.topic, 'pub')],
@@ -121,7 +121,9 @@ export class ProxyAccess {
   readonly #clock: Clock;
   readonly #waiting: WaitingChecks;
   readonly #whyOld: ReturnType<typeof signedTimeCheck>;
-  /** By client id, because a stream keeps its first metadata, and only other calls show a new token. */
+  /**
+   * Keyed by client id: a stream's metadata never changes, so a new token comes only with other calls.
+   */
   readonly #expiry: Expiry<string, Call>;
   readonly #streams = new WeakMap<Call, { readonly openedMs: number; signedInMs?: number }>();
   readonly #config: ProxyConfig;
@@ -240,7 +242,7 @@ export class ProxyAccess {
     return this.#waiting.run({ signIn, userName, user: this.#findUser(userName), bytes, decide });
   }
 
-  /** Returns the request as a broker must get it. Throws a `Failure`. */
+  /** Returns the request with the fields that the broker needs. Throws a `Failure`. */
   checkRequest(command: Command, connection: ServerConnection): Command | Promise<Command> {
     const { remote } = connection;
     const userName = command.fields[ACCESS_KEY] ?? '';
@@ -267,7 +269,7 @@ export class ProxyAccess {
     return this.#waiting.run({ signIn, userName, user: this.#findUser(userName), bytes, decide });
   }
 
-  /** Only the broker knows the topic at an offset, so it completes the check of the rules. */
+  /** Asks the broker to finish checking the rules, because only it knows the topic at a log offset. */
   #handBack(named: Fields, listedAs: string): Fields {
     return this.#guard.guard.enforcesRules(listedAs)
       ? { ...named, [ENFORCES_RULES]: 'true' }

@@ -15,7 +15,7 @@ interface Outcome {
 const ERRORS_PER_SECOND = 10;
 const REASON_LENGTH_MAX = 500;
 
-/** Healthy clients get these codes all the time. */
+/** These codes are not errors, because healthy clients get them all the time. */
 const EXPECTED_CODES: ReadonlySet<string> = new Set([
   'OK',
   'CANCELLED',

@@ -54,7 +54,6 @@ import { Health } from './standard/health.ts';
 import { reflectionMethods } from './standard/reflection.ts';
 
 export interface RunningProxy extends AsyncDisposable {
-  /** Where it listens for gRPC. */
   readonly address: Address;
   readonly remotingAddress: Address;
   readonly registry: MetricsRegistry;
@@ -68,11 +67,13 @@ type Parts = ReturnType<typeof makeParts>;
 const CLIENTS_MEMORY_SHARE = 1 / 4;
 /** A waiting receive needs about a quarter of this memory. */
 const MEMORY_PER_RECEIVE = 16_384;
-/** The time that a pop counts as when it begins. A full answer takes about three times as long. */
+/** The estimated time that is charged when a pop begins. A full answer takes about three times that. */
 const POP_MS = 0.2;
 const CONTACT_PAUSE_MS = 500;
 const ADDRESS_SERVER_MS = 10_000;
-/** Long polls get this long to finish. Messages that a cut poll was taking stay invisible. */
+/**
+ * Long polls get this long to finish. If a poll is cut off, the messages that it took stay invisible.
+ */
 const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 10;
 
@@ -115,7 +116,6 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
   return { address, remotingAddress, registry, ready, close, [Symbol.asyncDispose]: close };
 }
 
-/** What the handlers of all protocols share. */
 function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
   const { clock, random } = runtime;
   const { memoryBytes } = runtime.disk;
@@ -186,7 +186,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     methods: new Map([...service.methods, ...health.methods, ...reflectionMethods()]),
     http,
     metadataNames: [...METADATA_NAMES, ...(access ? ACCESS_METADATA_NAMES : [])],
-    // A message is copied once, when it is decoded.
+    // At most half of the budget, because a message is copied once when it is decoded.
     messageBytesMax: Math.min(config.grpcMaxInboundMessageSize, Math.floor(bufferBytes / 2)),
     budgetBytes: bufferBytes,
     firstAccount: parts.shares.newcomers,
@@ -208,10 +208,11 @@ function sourceOf({ proxyClusterName, proxyName }: ProxyConfig): Source {
   return { role: 'proxy', cluster: proxyClusterName, instance: proxyName };
 }
 
-/** Half of the files are for connections to brokers, and a quarter for each protocol. */
+/** Half of the open-file limit is for connections to brokers, and a quarter for each client protocol. */
 function connectionLimitsOf({ disk }: Runtime, { useTLS }: ProxyConfig) {
   const connectionsMax = connectionsMaxOf(disk, 1 / 4);
-  // Each client connects to each of its brokers, so only open files limit these plain connections.
+  // Each client connects to each of its brokers, so only open files limit these connections without
+  // TLS.
   const plain = connectionsMaxOf({ openFilesMax: disk.openFilesMax, memoryBytes: Infinity }, 1 / 2);
   const ofClients = useTLS ? 1 / 2 : 1;
   return {

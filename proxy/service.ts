@@ -23,7 +23,7 @@ export const METADATA_NAMES = ['x-mq-client-id'];
 
 const CLIENT_ID_LENGTH_MAX = 512;
 const OPEN_CALLS_MAX = 200_000;
-/** For all requests but sends. */
+/** Maximum size of a request, except for sends. */
 const REQUEST_BYTES_MAX = 1024 * 1024;
 
 interface Reply {
@@ -38,7 +38,6 @@ interface Row {
 }
 
 export class Service {
-  /** By path. */
   readonly methods = new Map<string, Method>();
   /** Calls whose handlers have not finished. */
   openCalls = 0;

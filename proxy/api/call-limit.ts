@@ -1,7 +1,7 @@
 /**
- * Bounds the sent messages, or the receives, that wait for brokers. The last quarter of the limit is
+ * Limits the sends, or the receives, that wait for brokers. The last quarter of the limit is a reserve
  * for connections with few calls, so that one client whose broker hangs does not stop the others. As
- * that quarter fills, each connection may use less of it, so that many batches leave room for single
+ * the reserve fills, each connection may use less of it, so that many batches leave room for single
  * messages.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
@@ -9,10 +9,10 @@ import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { StatusError } from './status.ts';
 
 const BYTES_MAX = 128 * 1024 * 1024;
-/** A connection that has this much of the last quarter gets no more. */
+/** How much of the reserve one connection may use at most. */
 const OWN = { count: 64, bytes: 1_048_576 };
 
-/** A connection may have at most this part of the free room. */
+/** A connection may use at most this fraction of the room that is still free. */
 const SHARE_OF_FREE = { count: 1 / 16, bytes: 1 / 4 };
 
 const kinds = {
@@ -30,7 +30,7 @@ export class CallLimit {
   readonly #max: Readonly<Amount>;
   readonly #noteRefusal: NoteRefusal;
   readonly #all: Amount = { count: 0, bytes: 0 };
-  /** What each connection has of the last quarter. */
+  /** How much of the reserve each connection uses. */
   readonly #ofReserve = new WeakMap<Address, Amount>();
 
   constructor(
@@ -44,14 +44,14 @@ export class CallLimit {
     this.#noteRefusal = noteRefusal;
   }
 
-  /** Counts a call, until `release` gets the result. Throws if there is no room. */
+  /** Counts a call. Pass the result to `release` when the call ends. Throws if there is no room. */
   admit(remote: Address, count: number, bytes: number): Amount | undefined {
     const own = this.requireRoom(remote, count, bytes);
     this.#add(own, counted(count, this.#max.count), counted(bytes, this.#max.bytes));
     return own;
   }
 
-  /** Returns the share of the connection, if the call needs the last quarter. */
+  /** Throws if there is no room. Returns the connection's use of the reserve if the call needs it. */
   requireRoom(remote: Address, count: number, bytes: number): Amount | undefined {
     const all = this.#all;
     const max = this.#max;
@@ -103,7 +103,7 @@ export class CallLimit {
   }
 }
 
-/** A single call counts as at most three quarters of the limit, so it leaves the last quarter free. */
+/** A single call counts as at most three quarters of the limit, so it leaves the reserve free. */
 function counted(amount: number, max: number): number {
   return Math.min(amount, (max * 3) / 4);
 }

@@ -33,7 +33,6 @@ const statusOnly = message({ status: [1, status] });
 const withOffset = message({ status: [1, status], offset: [2, long] });
 const nonce = optional(message({ nonce: [1, text] }));
 
-/** Only one command is set. */
 const telemetryCommand = message({
   status: [1, status],
   settings: [2, optional(settings)],
@@ -206,9 +205,9 @@ export type Response<N extends CallName> = Written<Decoded<(typeof calls)[N]['re
 export interface CallContext {
   readonly call: Call;
   readonly clientId: string;
-  /** Where several consumers share a client: the id that a broker gets with a pop. */
+  /** If several consumers share a client: the consumer id that is sent to the broker with a pop. */
   readonly consumerId?: string;
-  /** With authentication: the fields that name the client's user to a broker, for rules and quotas. */
+  /** The header fields that tell a broker the client's user; undefined without authentication. */
   readonly clientFields: Readonly<Record<string, string>> | undefined;
   /** By the monotonic clock; `Infinity` without a deadline. */
   readonly deadlineMs: number;

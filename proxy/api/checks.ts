@@ -46,7 +46,7 @@ export interface Filter {
   readonly tags: readonly string[];
 }
 
-/** An SQL92 expression is checked by the broker. */
+/** Checks a tag expression. An SQL92 expression is left for the broker to check. */
 export function filterOf({ type, expression }: FilterExpression): Filter {
   const refusal = (expected: string): StatusError =>
     new StatusError(

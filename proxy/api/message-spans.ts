@@ -31,7 +31,7 @@ export class MessageSpans {
     return this.#spans.stop();
   }
 
-  /** The span lasts until `result`, which never rejects for an expected reason. */
+  /** Starts a span that ends when `result` settles. `result` rejects only after a bug. */
   sending(sent: Sent, client: Address, result: Promise<{ readonly status: Status }>): void {
     const { topic, id, properties } = sent;
     if (!properties.includes(TRACE_PARENT) && !properties.includes(PROPERTY.TRACE_CONTEXT)) return;
@@ -44,7 +44,7 @@ export class MessageSpans {
     );
   }
 
-  /** For messages that a broker has answered with. Their spans last until `answered` settles. */
+  /** Starts spans for the messages in a broker's answer. The spans end when `answered` settles. */
   receiving(
     messages: readonly { readonly properties: Properties }[],
     { topic, group, client }: Receiver,

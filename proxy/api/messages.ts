@@ -92,7 +92,6 @@ const systemProperties = message({
   priority: [22, optional(int)],
 });
 
-/** A map of texts. */
 const pairs = repeated(message({ key: [1, text], value: [2, text] }));
 
 export const apiMessage = message({

@@ -1,6 +1,6 @@
 /**
- * Makes the codec and the type of a proto3 message from a table of its fields:
- * `message({ host: [1, text], port: [2, int] })`. Unknown fields are skipped.
+ * Makes the codec and the type of a proto3 message from a table of its fields: `message({ host: [1,
+ * text], port: [2, int] })`. Unknown fields are skipped.
  */
 import { malformed, WIRE, WireReader, type WireWriter } from '../../protocol/mod.ts';
 
@@ -26,7 +26,7 @@ export interface Kind<T> {
   readonly wire: number;
   /** The value of an absent field. This value is not written. */
   readonly fallback: T;
-  /** `read` and `write` handle one element of a list. */
+  /** If true, `read` and `write` handle one element of the list. */
   readonly isRepeated: boolean;
   /** `last` is the value of this field in the previous message. */
   readonly read: (reader: WireReader, last: unknown) => unknown;
@@ -35,7 +35,6 @@ export interface Kind<T> {
 
 export type Decoded<K> = K extends Kind<infer T> ? T : never;
 
-/** A value to write: any field may be left out. */
 export type Written<T> = T extends Buffer | string | number | boolean | undefined
   ? T
   : T extends readonly (infer Element)[]
@@ -43,7 +42,7 @@ export type Written<T> = T extends Buffer | string | number | boolean | undefine
     : { readonly [Name in keyof T]?: Written<T[Name]> | undefined };
 
 export interface MessageCodec<T> extends Kind<T> {
-  /** The result does not refer to `buffer`. Throws `MalformedFrame`. */
+  /** The result shares no memory with `buffer`, except for very large bytes. Throws `MalformedFrame`. */
   decode(buffer: Buffer, start?: number, end?: number): T;
   /** Replaces the content of `writer`. */
   encode(writer: WireWriter, value: Written<T>): void;
@@ -79,7 +78,7 @@ export const float = kind<number>(
   (writer, value) => writer.float(value),
 );
 
-/** The gRPC server never overwrites a message of this size, because it spans frames. */
+/** Values of this size need no copy: they span frames, so the gRPC server never overwrites them. */
 const KEPT_BYTES_MIN = 256 * 1024;
 
 /** A copy, unless the value is large and makes up most of its message. */
@@ -93,7 +92,7 @@ export const bytes = kind<Buffer>('bytes', Buffer.alloc(0), readBytes, (writer, 
   writer.bytes(value),
 );
 
-/** Texts go into the headers of requests to brokers, where a character may take six bytes. */
+/** Limited because texts go into request headers for brokers, where a character may take six bytes. */
 const TEXT_BYTES_MAX = 131_072;
 const REUSED_LENGTH_MAX = 255;
 
@@ -168,7 +167,6 @@ function writeUnlessZero(writer: WireWriter, tag: number, value: number): void {
 
 const PACKED_BYTES_MAX = 255;
 
-/** A list of enums. */
 export const packed = kind<readonly number[]>(
   'packed int32',
   [],
@@ -241,7 +239,7 @@ export function message<const F extends Table>(
   return codec as never;
 }
 
-/** Makes objects with the defaults. V8 does not optimize one spread that serves all message types. */
+/** Returns a factory of objects with the defaults. V8 would not optimize one spread for all types. */
 function factoryOf(fields: readonly Field[]): () => Values {
   const names = fields.map(({ name }) => name).join();
   // oxlint-disable-next-line typescript/no-implied-eval -- the names come from our own tables

@@ -68,7 +68,7 @@ export function codeName(code: number): string {
   return names.get(code) ?? String(code);
 }
 
-/** The proxy refuses a call. Applications look for RocketMQ's key words in messages: keep them. */
+/** The proxy refuses a call. Keep RocketMQ's key words in messages, as applications look for them. */
 export class StatusError extends Error {
   override readonly name: CodeName;
 
@@ -78,7 +78,7 @@ export class StatusError extends Error {
   }
 }
 
-/** Other codes of brokers become INTERNAL_SERVER_ERROR. */
+/** The status for each response code of a broker. Other codes become INTERNAL_SERVER_ERROR. */
 const OF_BROKER: Readonly<Record<string, CodeName>> = {
   SYSTEM_BUSY: 'TOO_MANY_REQUESTS',
   POLLING_FULL: 'TOO_MANY_REQUESTS',
@@ -99,12 +99,12 @@ const OF_BROKER: Readonly<Record<string, CodeName>> = {
   SUBSCRIPTION_PARSE_FAILED: 'ILLEGAL_FILTER_EXPRESSION',
 } satisfies Partial<Record<ResponseCodeName, CodeName>>;
 
-/** Any other error is a bug, and is thrown again. */
+/** The status for an expected error. Any other error is a bug, and is thrown again. */
 export function statusOf(error: unknown): Status {
   return { code: CODE[nameOf(error)], message: (error as Error).message };
 }
 
-/** For work that a later attempt repairs, such as a heartbeat. A bug is thrown again. */
+/** Ignores an expected error of work that is repeated anyway, such as a heartbeat. Rethrows a bug. */
 export function ignoreFailure(error: unknown): undefined {
   nameOf(error);
   return undefined;
@@ -122,19 +122,18 @@ function nameOf(error: unknown): CodeName {
   throw error;
 }
 
-/** The status of a response with several entries. */
 export function overallStatus(entries: readonly { readonly status: Status }[]): Status {
   const first = entries[0]?.status ?? OK;
   if (entries.every(({ status }) => status.code === first.code)) return first;
   return { code: CODE.MULTIPLE_RESULTS, message: 'The entries have different results' };
 }
 
-/** A client's text in an error message. */
+/** Quotes and shortens a client's text for an error message. */
 export function quoted(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text);
 }
 
-/** The status of a call that has failed for any reason. A bug is contained. */
+/** Like `statusOf`, but reports a bug as an internal error instead of throwing it. */
 export function statusFor(internalErrors: InternalErrors, call: string, error: unknown): Status {
   const status = internalErrors.attempt(call, () => statusOf(error));
   return status ?? { code: CODE.INTERNAL_SERVER_ERROR, message: INTERNAL_ERROR.remark };

@@ -21,7 +21,7 @@ import type { Written } from './protobuf.ts';
 
 export type MessageType = keyof typeof MESSAGE_TYPE;
 
-/** The limit for all bodies of a response together. Further bodies are delivered compressed. */
+/** Maximum decompressed size of all bodies in a response. Further bodies are delivered compressed. */
 export const INFLATED_BYTES_MAX = 64 * 1024 * 1024;
 const GZIP_FIRST_BYTE = 0x1f;
 
@@ -56,7 +56,7 @@ interface Delivery {
   readonly receiptHandle?: string;
   /** The offset in the message's lite topic. */
   readonly queueOffset?: number | undefined;
-  /** From `findPlainBody`, if the record `needsInflation`. */
+  /** The decompressed body from `findPlainBody`, if `needsInflation` is true for the record. */
   readonly plain?: Buffer | undefined;
 }
 
@@ -84,7 +84,7 @@ export function toApiMessage(
         ?.split(' ')
         .filter((key) => key !== ''),
       messageId: messageIdOf(record, properties),
-      // The only digest that all clients print alike.
+      // MD5 is the only digest that all clients format in the same way.
       bodyDigest: { type: DIGEST_TYPE.MD5, checksum: hash('md5', body).toUpperCase() },
       bodyEncoding: isCompressed ? ENCODING.GZIP : ENCODING.IDENTITY,
       messageType: MESSAGE_TYPE[messageTypeOf(properties)],
@@ -107,12 +107,12 @@ export function toApiMessage(
   };
 }
 
-/** Remoting producers compress with zlib, LZ4 or zstd, but the API only knows gzip. */
+/** Whether the proxy must decompress the body. gRPC clients know gzip, but not zlib, LZ4 or zstd. */
 export function needsInflation({ body, sysFlag }: DecodedRecord): boolean {
   return (sysFlag & SYS_FLAG.compressed) !== 0 && body[0] !== GZIP_FIRST_BYTE;
 }
 
-/** A damaged or too large body stays as it is: it must not block its queue, so the client decides. */
+/** Undefined if the body is damaged or too large. It is then sent compressed, to not block its queue. */
 export async function findPlainBody(
   clock: Clock,
   record: DecodedRecord,

@@ -71,7 +71,7 @@ export class BrokerRequests {
     internalErrors.watch('a request of a broker', answered);
   }
 
-  /** The client has replied to a command. */
+  /** Completes the request that the client has replied to. */
   settle(reply: Request<'Telemetry'>): void {
     this.#waiting.get((reply.threadStackTrace ?? reply.verifyMessageResult)?.nonce ?? '')?.(reply);
   }
@@ -95,12 +95,12 @@ export class BrokerRequests {
     });
     const record = decodeRecord(command.body);
     const { topic } = record;
-    // In a MIXED topic the broker may have chosen a producer that ignores checks.
+    // Prefer a client that uses transactions: in a MIXED topic, the chosen one may ignore checks.
     const { transactionTopics, telemetry } = this.#client;
     const checker =
       (transactionTopics.has(topic) ? telemetry : this.#findChecker(topic)) ?? telemetry;
     if (checker === undefined) return undefined;
-    // Further checks wait in the broker while this one waits for its turn.
+    // Pause the broker's connection while this check waits for decompression, so checks do not pile up.
     const mustWait = needsInflation(record);
     if (mustWait) broker.pause();
     const plain = mustWait ? await findPlainBody(this.#clock, record) : undefined;
@@ -119,12 +119,12 @@ export class BrokerRequests {
     const { liteTopic } = NOTIFY_UNSUBSCRIBE_LITE.request.decode(fields);
     const { lite, telemetry } = this.#client;
     lite?.liteTopics.delete(liteTopic);
-    // Without this notice, the broker tells the client again when the client repeats its subscription.
+    // The notice may be dropped. The broker repeats it when the client repeats its subscription.
     if (telemetry === undefined || isBehind(telemetry)) return;
     send(telemetry, { notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
-  /** A broker gives a transaction up after some checks, so each check that it sends must arrive. */
+  /** Resumes when the client has caught up. Checks must not be dropped, as a broker sends only a few. */
   #resumeLater(broker: ClientConnection, checker: Call): void {
     this.#clock.after(LOOK_MS, () => {
       if (isBehind(checker) && !broker.closed) this.#resumeLater(broker, checker);

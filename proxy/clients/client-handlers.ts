@@ -17,7 +17,7 @@ interface ClientParts {
   readonly leases: { releaseAll(client: Client): void };
 }
 
-/** The Node client misses settings that arrive before the routes of all its topics, and hangs. */
+/** Settings are sent again, because the Node client hangs if they arrive before all its routes. */
 const REPEAT_SETTINGS_MS = [300, 3000];
 
 export function clientHandlers({
@@ -51,7 +51,8 @@ export function clientHandlers({
 
     async Heartbeat({ clientType }, context) {
       const client = clients.touch(context);
-      // After a change of proxy, several libraries go on without a telemetry stream.
+      // Settings may be missing: after a change of proxy, several libraries open no new telemetry
+      // stream.
       if (client.settings === undefined && clientType === 0) {
         throw new StatusError(
           'UNRECOGNIZED_CLIENT_TYPE',

@@ -24,7 +24,7 @@ import type { ClientLabels } from '../metrics.ts';
 import { BrokerRequests, type FindChecker } from './broker-requests.ts';
 import type { LiteCopy } from './lite-subscription.ts';
 
-/** Longer than a long poll, and longer than three usual heartbeat periods. */
+/** How long a silent client counts as alive. Longer than a long poll or three usual heartbeats. */
 const ALIVE_MS = 35_000;
 const VERSION_LENGTH_MAX = 32;
 const PUSH_TYPES: readonly number[] = [CLIENT_TYPE.PUSH_CONSUMER, CLIENT_TYPE.LITE_PUSH_CONSUMER];
@@ -37,7 +37,7 @@ export class Client {
   /** Topics in which the client has used transactions. */
   readonly transactionTopics = new Set<string>();
   seenMs = 0;
-  /** The fields of the client's last call. */
+  /** The header fields that name the user of the client's last call. */
   clientFields: CallContext['clientFields'];
   /** Unknown while the client's telemetry stream goes to another proxy. */
   settings: Settings | undefined;
@@ -94,13 +94,13 @@ export class Client {
     return this.telemetry !== undefined || this.#clock.monotonicMs() - this.seenMs < ALIVE_MS;
   }
 
-  /** Whether the client has no open call, and has ended its session here or is silent. */
+  /** Whether the client has no open call, and has either ended its session or been silent too long. */
   get hasLeft(): boolean {
     if (this.telemetry !== undefined || this.receives.size > 0) return false;
     return this.settings !== undefined || !this.isAlive;
   }
 
-  /** The latest stream is the one that gets commands. */
+  /** Makes this stream the one that gets the client's commands, instead of any earlier stream. */
   attach(telemetry: Call, settings: Settings): void {
     this.settings = settings;
     this.#settingsMs = this.#clock.wallMs();
@@ -112,7 +112,9 @@ export class Client {
     };
   }
 
-  /** A cancelled long poll would still take messages, and only closing its connection ends it. */
+  /**
+   * If the receive is cancelled, closes the broker connections. Otherwise the poll would take messages.
+   */
   beginReceive(call: Call, topic: string): void {
     this.receives.set(call, topic);
     call.onCancel = () => {
@@ -127,7 +129,9 @@ export class Client {
     void this.register();
   }
 
-  /** Sends a heartbeat to the brokers of the client's topics. The next heartbeat repairs any failure. */
+  /**
+   * Sends a heartbeat to the brokers of the client's topics. Failures are left to the next heartbeat.
+   */
   register(): Promise<void> {
     return this.#register().catch((error: unknown) => {
       this.#findingBrokers = undefined;
@@ -192,7 +196,7 @@ export class Client {
     ];
   }
 
-  /** Brokers forget the client and its long polls. */
+  /** Closes the client's connections, so that brokers forget the client and its long polls. */
   disconnect(): void {
     void this.#remoting?.close();
     this.#remoting = undefined;

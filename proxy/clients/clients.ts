@@ -1,9 +1,9 @@
 /**
  * The gRPC clients of this proxy, by id and user. A client is removed when it ends or times out.
  *
- * Bound: their memory is estimated and charged to the connection that brought their settings. Above the
- * bound, clients that have left are removed. Then the connection with the largest share loses its
- * oldest clients.
+ * Bound: each client's estimated memory is charged to the connection that sent its settings. Above the
+ * limit, clients that have left are removed first. Then the connection that uses the most memory loses
+ * its oldest clients.
  */
 import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
 import { CLIENT_USER } from '../../protocol/mod.ts';
@@ -18,7 +18,7 @@ import { Client } from './client.ts';
 const SWEEPS = 8;
 /** The least time between two searches for clients that have left. */
 const SEARCH_MS = 250;
-/** Estimates, without the texts. A client has its calls and a connection to a broker. */
+/** Estimated sizes, without strings. A client's size includes its calls and one broker connection. */
 const CLIENT_BYTES = 16_384;
 const TOPIC_BYTES = 300;
 
@@ -158,7 +158,9 @@ export class Clients {
     this.#charges.delete(client);
   }
 
-  /** The broker has checked the rights of one user, so only clients of that user may get the check. */
+  /**
+   * Finds a client of the same user to answer a check. The broker has verified only that user's rights.
+   */
   #findChecker(topic: string, asked: Client): Call | undefined {
     for (const { telemetry, transactionTopics, userName } of this.all) {
       const isFitting = userName === asked.userName && transactionTopics.has(topic);
@@ -167,7 +169,7 @@ export class Clients {
     return undefined;
   }
 
-  /** A client that is still there opens a new stream and sends its settings again. */
+  /** If the client is still running, it opens a new stream and sends its settings again. */
   #endSession(client: Client): void {
     client.telemetry?.end(
       GRPC_STATUS.UNAVAILABLE,

@@ -52,7 +52,7 @@ export function liteHandlers(parts: LiteParts): Handlers<'SyncLiteSubscription'>
   };
 }
 
-/** For a client that has ended. After a failure, brokers forget the subscription within minutes. */
+/** Unsubscribes a client that has ended. If this fails, brokers forget the client within minutes. */
 export function endLiteSubscription(cluster: Cluster, client: Client, context: CallContext): void {
   if (client.lite === undefined) return;
   const { group, topic } = client.lite;
@@ -125,7 +125,7 @@ async function requireBound(
   );
 }
 
-/** Applies the change. The returned function undoes it as far as the client does after a failure. */
+/** Applies the change. Returns an undo function, which like the client undoes only a partial add. */
 function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number): () => void {
   const kept = action.startsWith('PARTIAL') ? copy.liteTopics : new Set<string>();
   const offered = action.endsWith('ADD') ? [...new Set(liteTopicSet)] : [];
@@ -144,7 +144,9 @@ function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number):
   };
 }
 
-/** Uses the client's own connections, so that a broker can tell the client of an eviction. */
+/**
+ * Uses the client's own connections, so that a broker can tell the client when it loses a lite topic.
+ */
 async function forward(
   cluster: Cluster,
   sender: Pick<Client, 'remoting'>,
@@ -168,7 +170,7 @@ async function forward(
   await Promise.all(topic.brokers.filter(isReadable).map(({ brokerName }) => tell(brokerName)));
 }
 
-/** For a plain new subscription, the broker groups that get its messages. Undefined means all groups. */
+/** The broker groups that must get a plain new subscription. Undefined means all broker groups. */
 function findNeededBrokers(topic: Topic, change: Change): Set<string | undefined> | undefined {
   if (change.action !== 'PARTIAL_ADD' || change.offsetOption !== undefined) return undefined;
   const names = new Set(change.liteTopicSet.map((name) => topic.queueOf(name)?.brokerName));

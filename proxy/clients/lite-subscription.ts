@@ -6,7 +6,7 @@ import { type LiteSubscription, liteSubscriptions } from '../../protocol/bodies/
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 
-/** After three missed repeats, the client sends its changes to another proxy. */
+/** After three missed repeats the copy is outdated, because the client must be using another proxy. */
 const CURRENT_MS = 95_000;
 
 export class LiteCopy {

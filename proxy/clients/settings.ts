@@ -102,7 +102,7 @@ export async function completeSettings(
   };
 }
 
-/** The group's kind decides how a receive is served. A consumer of another kind gets wrong messages. */
+/** Refuses a consumer of another kind than its group, because it would receive the wrong messages. */
 function requireMatchingKind(
   { clientType, subscription }: Settings,
   group: SubscriptionGroupConfig,
@@ -121,7 +121,7 @@ function requireMatchingKind(
   );
 }
 
-/** Throws if the brokers cannot be reached: with the defaults, a FIFO consumer would lose its order. */
+/** Uses defaults only if the group is missing. After other errors, a FIFO group would lose its order. */
 function defaultsIfMissing(error: unknown): SubscriptionGroupConfig {
   if (statusOf(error).code !== CODE.CONSUMER_GROUP_NOT_FOUND) throw error;
   return subscriptionGroupConfig.fallback();
@@ -147,8 +147,8 @@ function isOldNodeClient({ userAgent: { language, version } }: Settings): boolea
 }
 
 /**
- * The old Node client ignores a policy with a list of pauses, and reads seconds as milliseconds. It
- * would use up all retries at once, and give up a FIFO message at its first failure.
+ * Adapts the retry policy for the old Node client, which ignores a list of pauses and reads seconds as
+ * milliseconds. It would use up all retries at once, and give up a FIFO message at its first failure.
  */
 function forOldNodeClient({
   maxAttempts,
@@ -166,7 +166,7 @@ function forOldNodeClient({
   };
 }
 
-/** Growing pauses that begin and end like the list. */
+/** An exponential backoff with the same first and last pause as the list. */
 function approximate(delaysMs: readonly number[]) {
   const initial = Math.max(1, delaysMs[0] ?? 0);
   const max = Math.max(initial, delaysMs.at(-1) ?? 0);

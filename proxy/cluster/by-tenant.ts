@@ -1,6 +1,6 @@
 /**
- * Connections to brokers, separate for each tenant. A broker slows a tenant by reading its connections
- * later, which must not delay others. Bound: one entry for each tenant that has used this proxy.
+ * Separate connections to brokers for each tenant. A broker slows a tenant by reading its connections
+ * later, which must not delay other tenants. Bound: one entry for each tenant that has used this proxy.
  */
 import { CLIENT_USER } from '../../protocol/mod.ts';
 
@@ -19,7 +19,7 @@ export class ByTenant<T extends { close(): Promise<void> }> {
     this.#create = create;
   }
 
-  /** For a request with these fields. */
+  /** The value for the tenant of the user that these request fields name. */
   of(fields: Readonly<Record<string, string>> | undefined): T {
     const userName = fields?.[CLIENT_USER];
     const tenant = userName && this.#tenants.findTenant(userName);

@@ -10,7 +10,7 @@ import type { Clock } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
 
 const ENTRIES_MAX = 20_000;
-/** Many failing calls cause only one load in this time. */
+/** A value this new is not loaded again, so that many failing calls cause only one load. */
 const FRESH_MS = 100;
 /** How long `fresh` waits if there is an old value. */
 const WAIT_MS = 500;
@@ -55,7 +55,7 @@ export class Cache<T> {
     return this.find(name) ?? this.fresh(name);
   }
 
-  /** For callers that must see a recent change. */
+  /** Loads the value again, for callers that must see a recent change. */
   async fresh(name: string): Promise<T> {
     const entry = this.#entries.get(name);
     if (entry === undefined) return this.#reload(name);

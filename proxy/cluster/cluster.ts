@@ -25,17 +25,17 @@ import { LargeTopics } from './large-topics.ts';
 import { isUnavailable, Masters, noBroker } from './masters.ts';
 import { Topic } from './topic.ts';
 
-/** A name server that has just started does not know the topic until its brokers have registered. */
+/** How long a missing topic is kept. A new name server lacks it until the brokers have registered. */
 const MISSING_MS_MAX = 60_000;
 
 export class Cluster {
   /** For short calls that belong to no single client. */
   readonly remoting: RemotingClient;
-  /** For requests about single messages. They come in floods, which must not delay other calls. */
+  /** For requests about single messages. There are very many, and they must not delay other calls. */
   readonly perMessage: RemotingClient;
   /** Replaces `remoting` and `perMessage` for requests that name a user. */
   readonly ofUsers: ByTenant<RemotingClient> = new ByTenant(this, () => this.newRemoting());
-  /** Port to the access check. */
+  /** Set by the access check. */
   findTenant: TenantsPort['findTenant'] = () => undefined;
   readonly nameServers: NameServerClient;
   readonly masters: Masters;
@@ -46,7 +46,7 @@ export class Cluster {
   readonly #sharedLimits: SharedLimits;
   readonly #checksTypes: boolean;
 
-  /** `sharedLimits` are for the connections that belong to single clients. */
+  /** `sharedLimits` apply to the connections of individual clients. */
   constructor(runtime: Runtime, config: ProxyConfig, sharedLimits: SharedLimits) {
     const { clock, random } = runtime;
     this.#runtime = runtime;
@@ -71,7 +71,7 @@ export class Cluster {
     return this.#runtime.internalErrors;
   }
 
-  /** For work that nobody awaits, and that a later attempt repairs. */
+  /** Runs work that nobody awaits. Expected failures are ignored, because the work is repeated later. */
   inBackground(work: string, running: Promise<unknown>): void {
     this.internalErrors.watch(work, running.catch(ignoreFailure));
   }
@@ -81,12 +81,10 @@ export class Cluster {
     return new RemotingClient(this.#runtime, options);
   }
 
-  /** Like `newRemoting`, for one client. */
   newRemotingOfClient(options: RemotingClientOptions): RemotingClient {
     return this.newRemoting({ ...options, sharedLimits: this.#sharedLimits });
   }
 
-  /** Asks the master of a broker group. */
   request<Q, A>(
     brokerName: string,
     row: TypedRow<Q, A>,
@@ -129,7 +127,7 @@ export class Cluster {
     return this.#groups.require(`${name} ${topic}`);
   }
 
-  /** Without a topic, or if it does not exist, all brokers are asked. */
+  /** Loads the group's settings again. If the topic is empty or does not exist, asks all brokers. */
   freshGroup(name: string, topic = ''): Promise<SubscriptionGroupConfig> {
     return this.#groups.fresh(`${name} ${topic}`);
   }
@@ -204,7 +202,9 @@ export class Cluster {
   }
 }
 
-/** One frozen broker among several must not use up the time of a client's call. */
+/**
+ * A short timeout if there are several brokers, so that a frozen one does not use up a client's call.
+ */
 function timeoutFor({ length }: readonly unknown[]): number | undefined {
   return length > 1 ? 1200 : undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The topics whose last answer to a consumer was large. While unsent answers fill the proxy's memory,
- * it fetches no more from these topics. Consumers that read their answers ask again.
+ * Remembers the topics whose last answer to a consumer was large. While unsent answers fill the proxy's
+ * memory, the proxy refuses to fetch from these topics. Consumers that read their answers ask again.
  */
 
 import { Failure } from '../../protocol/mod.ts';
@@ -17,7 +17,9 @@ const RETRY_MS = 10;
 export class LargeTopics {
   readonly #toBrokers: SharedLimits;
   readonly #names = new Set<string>();
-  /** The numbers of fetched answers that wait for memory, by the leading zeros of their sizes. */
+  /**
+   * How many fetched answers wait for memory, indexed by the number of leading zero bits of their size.
+   */
   readonly #waitingSizes = new Uint32Array(33);
   readonly #waitingTopics = new Map<string, number>();
   #waitingBytes = 0;
@@ -27,8 +29,8 @@ export class LargeTopics {
   }
 
   /**
-   * While fetched answers wait for memory, no answer of about the same or a larger size is fetched. At
-   * first this applies only to the same topics, and to all topics when many bytes wait.
+   * While fetched answers wait for memory, no answer of about the same or a larger size is fetched.
+   * This applies only to the topics of the waiting answers, or to all topics above `WAITING_BYTES_MAX`.
    */
   mayFetch(bytes: number, topics: Iterable<string>): boolean {
     if (this.#waitingSizes.subarray(Math.clz32(bytes)).every((count) => count === 0)) return true;
@@ -36,7 +38,7 @@ export class LargeTopics {
     return !hasAny(topics, (topic) => this.#waitingTopics.has(topic));
   }
 
-  /** Lets fetched messages wait for a short time. The caller then looks for memory again. */
+  /** Sleeps briefly, and counts the bytes as waiting meanwhile. The caller then checks memory again. */
   async wait(clock: Clock, topic: string, bytes: number): Promise<void> {
     this.#countWaiting(topic, bytes, 1);
     await sleep(clock, RETRY_MS);
@@ -48,7 +50,9 @@ export class LargeTopics {
     else if (length > 0 && length <= LARGE_BYTES) this.#names.delete(topic);
   }
 
-  /** Throws a `Failure` if there is no memory for a large answer. `hasRoomFor` is the client's side. */
+  /**
+   * Throws a `Failure` if there is no memory for a large answer. `hasRoomFor` checks the output side.
+   */
   requireRoom(topic: string, hasRoomFor: (bytes: number) => boolean): void {
     if (!this.#names.has(topic)) return;
     if (hasRoomFor(TYPICAL_BYTES) && !this.#toBrokers.budget.hasQueue) return;

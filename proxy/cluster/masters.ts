@@ -1,7 +1,6 @@
 /**
- * Finds the master of each broker group, and repeats calls while a group changes its master. The
- * reader of a group is its master, or else its slave with the lowest id. The master may be at the
- * other site.
+ * Finds the master of each broker group, and retries calls while a group changes its master. The master
+ * may be at the other site. A group's "reader" is its master, or else its slave with the lowest id.
  */
 import { clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
@@ -15,7 +14,7 @@ const ALL = '';
 const REFRESH_MS = 5000;
 /** How long sends avoid a broker after it has failed. */
 const AVOID_MS = 5000;
-/** Longer, because each attempt with a silent broker costs a client its deadline. */
+/** Longer than `AVOID_MS`, because each attempt at a silent broker uses up a client's deadline. */
 const AVOID_SILENT_MS = 30_000;
 const RETRY_PAUSE_MS = 100;
 /** How long a call is repeated after its first failure. Clients wait three seconds by default. */
@@ -38,7 +37,7 @@ export function noBroker(): Failure {
   return new Failure('ServiceNotAvailable', 'Cannot reach a broker: the name servers know none');
 }
 
-/** The client's side of a call. */
+/** The client's call on whose behalf a broker is called. */
 export interface Caller {
   readonly deadlineMs: number;
   readonly call: { readonly isOpen: boolean };
@@ -50,7 +49,7 @@ const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 
 interface Avoided {
   readonly untilMs: number;
-  /** Only a timeout moves this time. */
+  /** Until when the broker is avoided because a call has timed out. Other failures do not change it. */
   readonly silentUntilMs: number;
 }
 
@@ -71,7 +70,7 @@ export class Masters {
         nameServerRequests.GET_BROKER_CLUSTER_INFO,
         request,
       );
-      // A name server that has just started knows nothing yet: keep the masters that still work.
+      // Keep the known masters that still work, because a name server that just started knows none yet.
       const addresses = new Map([...(previous ?? [])].filter(([name]) => !this.hasFailed(name)));
       this.#slaves.clear();
       for (const [name, brokerAddrs] of servingBrokers(clusterInfo.decode(body))) {
@@ -102,7 +101,7 @@ export class Masters {
     const master =
       this.findAddress(brokerName) ?? (await this.#addresses.fresh(ALL)).get(brokerName);
     const slave = wanted === 'reader' ? this.#slaves.get(brokerName) : undefined;
-    // The list keeps a master that the name servers have lost, until it fails.
+    // `#addresses` keeps a master that the name servers no longer list, until a call to it fails.
     const address = this.hasFailed(brokerName) ? (slave ?? master) : (master ?? slave);
     if (address !== undefined) return address;
     throw new Failure(
@@ -134,7 +133,6 @@ export class Masters {
     });
   }
 
-  /** Calls the broker once. */
   async callOnce<T>(
     brokerName: string,
     call: (address: string) => Promise<T>,
@@ -151,7 +149,7 @@ export class Masters {
     }
   }
 
-  /** Calls the broker, and again while it is unavailable. */
+  /** Calls the broker, and retries while it is unavailable. */
   async call<T>(
     brokerName: string,
     call: (address: string) => Promise<T>,

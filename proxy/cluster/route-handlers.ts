@@ -19,7 +19,7 @@ interface RouteParts {
 }
 
 export const ANY_QUEUE = -1;
-/** Each queue repeats the addresses and the namespace of the request. */
+/** Limited because the answer repeats the request's addresses and namespace for each queue. */
 const ADDRESSES_MAX = 32;
 const NAME_LENGTH_MAX = 255;
 
@@ -28,7 +28,7 @@ export function routeHandlers({
   cluster,
   config,
 }: RouteParts): Handlers<'QueryRoute' | 'QueryAssignment'> {
-  // Thousands of clients may wait for one route, and each answer has an object for every queue.
+  // Answers are spread over turns: thousands of clients may wait, and each answer lists every queue.
   const turns = new DueSteps(clock);
   return {
     async QueryRoute(request, { call }) {
@@ -37,7 +37,8 @@ export function routeHandlers({
       const topic = await cluster.topics.fresh(name);
       const { type } = topic;
       const takesAll = type === 'MIXED' || !config.enableTopicMessageTypeCheck;
-      // Older libraries fail on a type that they do not know.
+      // List only the types that fit the topic, because older libraries fail on a type they do not
+      // know.
       const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
         .filter(
           ([known, number]) => known === type || (takesAll && number <= MESSAGE_TYPE.TRANSACTION),
@@ -86,7 +87,7 @@ export function notReadable(topic: string): StatusError {
   );
 }
 
-/** The queues of a static topic are shown on one broker that stands for all its brokers. */
+/** The queues of a static topic are shown on one placeholder broker. */
 function shownBrokers({ brokers, logical }: Topic): readonly QueueData[] {
   if (logical === undefined) return brokers;
   const { brokerName, count } = logical;

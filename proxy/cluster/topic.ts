@@ -13,7 +13,7 @@ import type { MessageType } from '../api/stored-message.ts';
  * another broker, their new messages would overtake the messages that wait on the first broker.
  */
 const ABSENCE_MS_MAX = 600_000;
-/** The most queues of a topic that are used on one broker. */
+/** Maximum number of a topic's queues that are used on one broker. */
 export const QUEUES_MAX = 4096;
 
 export interface Queue {
@@ -42,7 +42,6 @@ export class Topic {
   readonly type: string;
   /** Sorted by broker name. */
   readonly brokers: readonly QueueData[];
-  /** Undefined unless it is a static topic. */
   readonly logical: LogicalQueues | undefined;
   /** Set while the name servers do not know the topic. */
   missingSinceMs: number | undefined;
@@ -93,7 +92,9 @@ export class Topic {
     return queueId >= 0 && queueId < count ? brokerName : undefined;
   }
 
-  /** The writable queues take turns. Queues of failed brokers are used only if there is no other queue. */
+  /**
+   * Chooses a writable queue round-robin. Queues of failed brokers are used only if there is no other.
+   */
   nextQueue(brokers: { hasFailed(brokerName: string): boolean }): Queue | undefined {
     const queues = this.#queues;
     for (let skipped = 0; ; skipped++) {
@@ -125,7 +126,7 @@ function queuesOf(brokers: ReadonlyMap<string, Writable>): Queue[] {
     .sort(byBrokerName);
 }
 
-/** The queues by id. A closed queue keeps its place, so that no message group changes its queue. */
+/** The queues by id. A closed queue stays in the list, so that no message group changes its queue. */
 function logicalQueuesOf(
   { count, servers }: LogicalQueues,
   brokers: ReadonlyMap<string, Writable>,

@@ -9,7 +9,7 @@ import { Cache } from './cache.ts';
 import type { Cluster } from './cluster.ts';
 import { noBroker } from './masters.ts';
 
-/** A change of a user or its rules applies after this time, at most twice as long. */
+/** A change of a user or its rules takes effect after this time, or at most after twice this time. */
 const REFRESH_MS = 5000;
 const NAME_LENGTH_MAX = 128;
 const TIMEOUT_MS = 1200;
@@ -45,8 +45,8 @@ export class Users {
   }
 
   /**
-   * A new broker group lacks users for a while, so masters are asked until one has the whole user.
-   * Throws if the master that had the user does not answer; the cache then keeps the user.
+   * Asks the masters in turn until one has the complete user, because a new broker group lacks users
+   * for a while. Throws if the master that had the user does not answer; the cache then keeps the user.
    */
   async #load(name: string, before: Found = {}): Promise<Found> {
     const { masters } = this.#cluster;
@@ -97,7 +97,7 @@ export class Users {
   }
 }
 
-/** Keeps a known password that a broker withholds until it has the key, unless the version differs. */
+/** If a broker withholds a password for lack of a key, keeps the known password of the same version. */
 function withKnownPasswords(user: StoredUser, known = user): StoredUser {
   const sourceOf = (field: 'password' | 'otherPassword'): StoredUser => {
     const version = user.versions?.get(field);

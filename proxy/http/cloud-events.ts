@@ -53,7 +53,7 @@ function attributesInHeaders(headers: RequestHead['headers']): Map<string, strin
   return attributes;
 }
 
-/** Some SDKs do not escape a percent sign, although the binding asks for it. */
+/** Accepts an unescaped percent sign, which some SDKs send although the binding forbids it. */
 function decodeAttribute(value: string): string {
   return decodeText(value.replaceAll(/%(?![\da-f]{2})/gi, '%25'));
 }

@@ -57,7 +57,7 @@ function decodeWithSpaces(text: string): string {
   return decodeText(text.replaceAll('+', ' '));
 }
 
-/** Reads UTF-8 from percent escapes, and from characters that stand for bytes. */
+/** Decodes UTF-8 from a text with percent escapes, in which each other character is one byte. */
 export function decodeText(text: string): string {
   if (!/[%\x80-\xff]/.test(text)) return text;
   try {
@@ -80,7 +80,7 @@ export function decodeJson(body: Buffer): unknown {
   try {
     return JSON.parse(body.toString());
   } catch (error) {
-    // The rest of the message repeats the body, which must not reach the log.
+    // Use only the position. The rest of the error quotes the body, which must not reach the log.
     const position = /at position \d+/.exec((error as Error).message)?.[0] ?? 'somewhere';
     return refuseJson(body.length === 0 ? 'it is empty' : `it is malformed ${position}`);
   }

@@ -38,7 +38,6 @@ const rows = {
   504: { doc: 'A broker is too slow. A sent message may have been stored.', headers: RETRY },
 } as const;
 
-/** By HTTP status. */
 export const HTTP_ERRORS: Readonly<Record<keyof typeof rows, ErrorRow>> = rows;
 
 export const JSON_HEADERS: ResponseHeaders = { 'content-type': 'application/json' };
@@ -51,7 +50,7 @@ export const CODES_OF_TRANSPORT: Readonly<Record<RefusalStatus, string>> = {
   431: 'REQUEST_HEADER_FIELDS_TOO_LARGE',
 };
 
-/** The other codes of gRPC begin with their HTTP status. */
+/** The exceptions. Every other gRPC code begins with the digits of its HTTP status. */
 const STATUSES = new Map<number, HttpError['status']>([
   [CODE.MESSAGE_BODY_EMPTY, 400],
   [CODE.MESSAGE_PROPERTIES_TOO_LARGE, 400],
@@ -67,7 +66,7 @@ export function errorOf({ code, message }: Status): HttpError {
 export function answerError(call: HttpCall, { status, code, message, headers }: HttpError): void {
   const all = {
     ...JSON_HEADERS,
-    // The message may repeat a text of the client.
+    // Stops browsers from guessing the type, because the message may quote the client's text.
     'x-content-type-options': 'nosniff',
     ...HTTP_ERRORS[status].headers,
     ...headers,

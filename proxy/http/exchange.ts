@@ -1,6 +1,7 @@
 /**
- * One HTTP request, in the shape of the gRPC call that the shared handlers expect. The messages that
- * a receive writes to it go on to the client as JSON, so the memory budget counts them at once.
+ * One HTTP request, in the shape of the gRPC call that the shared handlers expect. When a receive
+ * writes a message to it, the message goes to the client as JSON at once, so the memory budget counts
+ * it.
  */
 import { type Call, GRPC_STATUS, type HttpCall } from '../../grpc/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
@@ -8,7 +9,7 @@ import { calls } from '../api/calls.ts';
 import type { ApiMessage } from '../api/messages.ts';
 import { answerError, type HttpError, JSON_HEADERS } from './errors.ts';
 
-/** Base64, and the escapes of the texts that are not sent in Base64, at most double a body. */
+/** Encoding a body as Base64 or as a JSON string at most doubles its size. */
 const JSON_GROWTH = 2;
 const NO_METADATA: readonly string[] = [];
 const END_OF_LIST = Buffer.from(']}\n');
@@ -78,7 +79,9 @@ export class Exchange implements Call {
     else this.#http.answer(status, JSON_HEADERS, `${JSON.stringify(body)}\n`);
   }
 
-  /** A client that has already got messages is not told of the error. */
+  /**
+   * If messages were already sent, the response ends normally, and the client does not see the error.
+   */
   fail(error: HttpError): void {
     if (!this.isOpen) return;
     this.outcome = error;

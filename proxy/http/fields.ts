@@ -21,7 +21,7 @@ export interface Field<T = unknown> {
 export type Fields = Readonly<Record<string, Field>>;
 export type Values<F extends Fields> = { readonly [Name in keyof F]: ReturnType<F[Name]['read']> };
 
-/** Texts go into the headers of requests to brokers, as those of gRPC do. */
+/** Limited because texts go into the headers of requests to brokers, as with gRPC. */
 const TEXT_LENGTH_MAX = 65_536;
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/;
 
@@ -132,7 +132,6 @@ export function object<F extends Fields>(doc: string, members: F): Field<Values<
   };
 }
 
-/** A field that may be absent or null. */
 export function optional<T>(of: Field<T>): Field<T | undefined> {
   return {
     ...of,

@@ -60,7 +60,7 @@ function describeOperation(name: string, row: Operation): object {
   };
 }
 
-/** OpenAPI has no parameters for the content type, or for a prefix. */
+/** Leaves out the content type and header prefixes, which OpenAPI cannot describe as parameters. */
 function describeParameters({ path, query, headers }: Operation): object[] {
   const inPath = Array.from(path.matchAll(/\{(\w+)\}/g), ([, name = '']) => {
     return { name, in: 'path', required: true, description: IN_PATH[name], schema: TEXT };

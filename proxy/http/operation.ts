@@ -21,7 +21,7 @@ export interface OperationParts {
 }
 
 export interface Input<Query, Body> {
-  /** From the path. The group is empty if the path has none. */
+  /** The topic and the group come from the path. The group is empty if the path has none. */
   readonly topic: Resource;
   readonly group: Resource;
   readonly query: Query;
@@ -30,7 +30,7 @@ export interface Input<Query, Body> {
   readonly context: CallContext & { readonly call: Exchange };
 }
 
-/** All operations use POST, because only with POST does a browser always mark a web page's request. */
+/** All operations use POST, because browsers mark every POST from a web page, so it can be refused. */
 export interface Operation<Query = unknown, Body = unknown, Result = unknown> {
   /** The path may have `{topic}` and `{group}`, the only names for which a right is needed. */
   readonly path: string;

@@ -32,9 +32,11 @@ export function clientIdAt({ host }: Address): string {
 }
 
 const MESSAGES_MAX = 32;
-/** With several broker groups, a receive waits this long at one group, and then asks all again. */
+/** If there are several broker groups, a receive waits this long at one, and then asks all again. */
 const ROUND_MS = 1000;
-/** A pop on a shared connection cannot be cancelled. It keeps a place at the broker for this long. */
+/**
+ * The wait at a single broker group. Short, because a pop on a shared connection cannot be cancelled.
+ */
 const ONLY_GROUP_ROUND_MS = 5000;
 /** The pause between rounds. A round may end at once, for example if it finds only dead letters. */
 const PAUSE_MS = 10;
@@ -175,9 +177,10 @@ export const extend = operation({
 type Context = Input<unknown, unknown>['context'];
 
 /**
- * A gRPC client goes from one broker group to the next. An HTTP client knows no broker groups, so each
- * round asks all of them, in a new order, and waits at the last group. A round fails if all groups
- * fail. Only the first round reports a failure; the client's next receive reports a later one.
+ * Polls the broker groups in rounds, because an HTTP client cannot choose a group as a gRPC client
+ * does. Each round asks all groups, in a new order, and waits at the last one. A round fails if all
+ * groups fail. Only a failure of the first round is reported; the client's next receive reports a later
+ * failure.
  *
  * A script may choose a new consumer name each time. So all consumers of one user at one address are
  * one client of the proxy, and share its connections to the brokers.
@@ -196,7 +199,7 @@ async function poll(
   const askAll = async (): Promise<void> => {
     const names = await brokersOf(parts, topicName(request.messageQueue.topic));
     const isOnly = names.length === 1;
-    // With other broker groups to ask, a failed one is not waited for.
+    // If there are other broker groups to ask, do not wait for a failed group.
     const asking = isOnly ? context : { ...context, deadlineMs: 0 };
     let failures = 0;
     for (const [index, name] of names.entries()) {
@@ -222,8 +225,8 @@ async function poll(
 }
 
 /**
- * Begins at a random broker. Leaves out silent brokers, because each receive would wait for their
- * timeout. If no broker is readable, the handler gets an empty name and refuses it.
+ * The readable brokers, starting at a random one. Leaves out silent brokers, because each receive would
+ * wait for their timeout. If no broker is readable, returns an empty name, which the handler refuses.
  */
 async function brokersOf({ cluster, random }: OperationParts, topic: string): Promise<string[]> {
   const { brokers } = await cluster.topics.require(topic);

@@ -31,9 +31,9 @@ export interface ApiParts extends Omit<OperationParts, 'messageIds'> {
 }
 
 interface Route {
-  /** In metrics and logs. */
+  /** The name of the operation in metrics and logs. */
   readonly label: string;
-  /** The groups of this pattern are the topic, the consumer group and the query. */
+  /** The capture groups are the topic, the consumer group and the query. */
   readonly pattern: RegExp;
   readonly row: Operation;
 }
@@ -179,7 +179,7 @@ function resourceOf(encoded = ''): Resource {
   return { resourceNamespace: '', name: decodeText(encoded) };
 }
 
-/** The header is taken as gRPC takes it. */
+/** The client id: from the query, or from the header that gRPC uses, or else made from the address. */
 function clientIdOf({ head, remote }: HttpCall, query: unknown): string {
   const named = (query as { consumer?: string }).consumer || head.headers.get(CONSUMER_HEADER);
   return named ? consumerName.read(named, CONSUMER_HEADER) : clientIdAt(remote);

@@ -1,6 +1,6 @@
 /**
- * Reads how an HTTP request signs in: Basic with a password, Bearer with a token, or only the name of
- * a user whose certificate the connection has shown. `ProxyAccess` checks it like a gRPC call.
+ * Reads how an HTTP request signs in: Basic with a password, Bearer with a token, or only a user name
+ * if the connection has that user's certificate. `ProxyAccess` checks the request like a gRPC call.
  */
 import { timingSafeEqual } from 'node:crypto';
 import type { HttpCall } from '../../grpc/mod.ts';
@@ -11,7 +11,7 @@ import type { ProxyConfig } from '../config.ts';
 export const USER_HEADER = 'x-mq-access-key';
 export const SIGN_IN_HEADERS = ['authorization', USER_HEADER];
 
-/** Not 401: a gateway puts many clients on one connection, and they would not repeat the request. */
+/** An unchecked request gets 429, not 401: clients that share a gateway's connection must retry. */
 const CODES: Shown['codes'] = { denied: 'FORBIDDEN', unchecked: 'TOO_MANY_REQUESTS' };
 const COLON = 0x3a;
 const AUTHORIZATION = /^(basic|bearer) +([\w.~+/-]+=*)$/i;
@@ -45,7 +45,7 @@ function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {
   return { userName, token: value || undefined, isSignedWith: never, whyRefused };
 }
 
-/** A password from a connection that others can read is not compared, so that nobody relies on it. */
+/** Refuses a password on a connection that others can read, so that nobody gets used to sending it. */
 function proofByPassword(encoded: string, isPrivate: boolean): Proof {
   const pair = Buffer.from(encoded, 'base64');
   const colon = pair.indexOf(COLON);

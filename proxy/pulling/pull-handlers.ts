@@ -54,7 +54,7 @@ export function pullHandlers(
     QueryOffset: (request, context) =>
       QueueCall.run(parts, context, request, async (call) => {
         const { offset = 0 } = (await askForPlace(call, request)).header;
-        // An empty queue of a batch topic begins at -1.
+        // The broker reports -1 as the start of an empty queue of a batch topic.
         return { status: OK, offset: Math.max(0, offset) };
       }),
   };

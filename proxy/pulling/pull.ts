@@ -23,7 +23,6 @@ import { CODE, NO_MESSAGE, OK, StatusError } from '../api/status.ts';
 import { findPlainBody, needsInflation, toApiMessage } from '../api/stored-message.ts';
 import { type PullParts, QueueCall, requireOffset } from './queue-call.ts';
 
-/** A checked request. */
 interface Pull {
   readonly request: Request<'PullMessage'>;
   readonly context: CallContext;
@@ -34,7 +33,7 @@ interface Pull {
 }
 
 interface Pulled {
-  /** With the id and the offset that clients know, also in a static topic. */
+  /** The record has the queue id and offset that clients see, which are logical in a static topic. */
   readonly record: DecodedRecord;
   readonly properties: Properties;
 }
@@ -56,7 +55,7 @@ const DEADLINE_MARGIN_MS = 500;
 const ANSWER_MS_MAX = 6000;
 /** An answer ends when its bodies have this size. */
 const BODY_BYTES_MAX = 1_048_576;
-/** A message up to this size is sent without a look at the free memory. */
+/** A message up to this size is sent without checking the free memory. */
 const SMALL_BYTES = 64 * 1024;
 const INFLATION_GUESS = 32;
 
@@ -185,11 +184,11 @@ async function deliver(
       return { nextOffset: record.queueOffset };
     }
     const plain = needsInflation(record) ? await findPlainBody(clock, record) : undefined;
-    // Other answers may have taken the room meanwhile.
+    // Other answers may have used up the memory during the decompression.
     if (plain !== undefined && !hasRoomFor(record, sentBytes)) {
       return { nextOffset: record.queueOffset };
     }
-    // A failed inflation ends the answer, because many failures could outlast the deadline.
+    // A failed decompression ends the answer, because many failures could outlast the deadline.
     sentBytes += plain?.length ?? (needsInflation(record) ? BODY_BYTES_MAX : record.body.length);
     const delivery = {
       topic: request.messageQueue.topic,

@@ -46,7 +46,7 @@ export class QueueCall {
     this.#brokerName = broker.name;
   }
 
-  /** While `serve` runs, the call counts as a receive that holds `bytes`. */
+  /** While `serve` runs, the call counts against the limit for receives, with a size of `bytes`. */
   static async run<T>(
     parts: PullParts,
     context: CallContext,
@@ -64,7 +64,9 @@ export class QueueCall {
     }
   }
 
-  /** Follows a change of the master, and a move of a static topic's queue. Builds each attempt anew. */
+  /**
+   * Retries after a failover or a move of a static topic's queue. Calls `requestOf` for each attempt.
+   */
   async ask<Q, A>(row: TypedRow<Q, A>, requestOf: () => TypedRequest<Q>): Promise<Reply<A>> {
     const { clock, cluster } = this.#parts;
     const context = this.#context;
@@ -88,7 +90,7 @@ export class QueueCall {
     }
   }
 
-  /** Brokers would answer that a queue which does not exist is empty. */
+  /** Refuses a queue that does not exist, because a broker would only report it as empty. */
   async #requireBroker(isStale: boolean): Promise<string> {
     const { topics } = this.#parts.cluster;
     const { topic: name, queueId } = this.queue;
@@ -100,7 +102,7 @@ export class QueueCall {
     return found;
   }
 
-  /** A broker that is missing from the route may only be down. */
+  /** The error for an unknown queue. A broker that is missing from the route may only be down. */
   #refusal({ brokers, logical, name }: Topic): Error {
     const { queueId } = this.queue;
     const brokerName = this.#brokerName;

@@ -54,7 +54,7 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
         );
         return { status: OK, receiptHandle: formatReceiptHandle(changed) };
       } catch (error) {
-        // Clients take the handle of the response even after a failure.
+        // Return the old handle, because clients use the handle in the response even after a failure.
         return { status: statusOf(error), receiptHandle: request.receiptHandle };
       }
     },

@@ -23,7 +23,7 @@ export interface LitePop {
   readonly timeoutMs: number;
 }
 
-/** A broker that does not know the client's subscription gets the proxy's copy first. */
+/** If the broker does not know the client's subscription, sends it the proxy's copy and pops again. */
 export async function popLite(address: string, pop: LitePop): Promise<Command> {
   const { client, context, header, isWildcard, nowMs, timeoutMs } = pop;
   const { consumerGroup: group, topic } = header;

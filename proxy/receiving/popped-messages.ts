@@ -40,13 +40,14 @@ export function readPopped(
     const properties = parseProperties(record.properties);
     const retry = retryFlagOf(record.hasTopic(topic) ? topic : record.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // A retried message brings its handle. Other messages may carry the handle of an earlier pop.
+    // A retried message carries its handle. In other messages, that property may be from an earlier
+    // pop.
     const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle: PopHandle =
       brought?.popMs === popMs
         ? brought
         : { startOffset, popMs, invisibleMs, reviveQueueId, retry, brokerName, queueId, offset };
-    // Ordered messages are delivered again in place, so the count is not in their record.
+    // An ordered message is redelivered from its own queue, so its record has no count of deliveries.
     const count =
       counts.size === 0
         ? undefined

@@ -20,19 +20,19 @@ const LEASES_MAX = 500_000;
 /** Extra leases beyond the limit, for groups with few leases, so that one group cannot stop others. */
 const RESERVE = 50_000;
 const FEW_LEASES = 1000;
-/** The parallel requests of one round of renewals or releases, and of all rounds together. */
+/** Maximum parallel requests in one round of renewals or releases, and in all rounds together. */
 const PARALLEL_REQUESTS = { ofRound: 256, ofAll: 1024 };
 
 interface Lease {
   readonly client: Client;
   readonly firstPopMs: number;
   /**
-   * The client's stream at the delivery; kept until the first renewal. If the stream has broken by
-   * then, the message may never have arrived, and must not be renewed.
+   * The client's stream when the message was delivered; kept until the first renewal. If the stream has
+   * broken by then, the message may never have arrived, and must not be renewed.
    */
   stream: Call | undefined;
   current: ReceiptHandle;
-  /** A request about the message is under way. Never rejects. */
+  /** Set while a request about the message is in flight. The promise never rejects. */
   busy: Promise<unknown> | undefined;
 }
 
@@ -47,7 +47,7 @@ export class ReceiptHandleRenewal {
   readonly #byClient = new WeakMap<Client, Set<Lease>>();
   /** The leases of clients that have shut down, by broker, while a round of releases is under way. */
   readonly #released = new Map<string, Lease[]>();
-  /** The rounds of renewals that have not ended: one for each broker and group, so they take turns. */
+  /** The running rounds of renewals. Each broker and group has its own, so that none blocks another. */
   readonly #renewing = new Set<string>();
   readonly #onFailure: (error: unknown) => void;
   readonly #timer: Timer;
@@ -102,13 +102,14 @@ export class ReceiptHandleRenewal {
   /** Calls `settle` with the current form of a client's receipt handle. Success ends the lease. */
   settle<T>(receipt: ReceiptHandle, settle: (current: ReceiptHandle) => Promise<T>): Promise<T> {
     const lease = this.size === 0 ? undefined : this.#leases.get(keyOf(receipt));
-    // The caller's rights were checked for the topic that it names.
+    // Use the lease only if the topic matches, because rights were checked for the topic in the
+    // request.
     const fits =
       lease?.firstPopMs === receipt.handle.popMs && lease.current.topic === receipt.topic;
     return fits ? this.#end(lease, settle) : settle(this.#requireUnexpired(receipt));
   }
 
-  /** The client has shut down, so other clients get its messages soon. */
+  /** Makes the messages of a client that has shut down visible soon, so that other clients get them. */
   releaseAll(client: Client): void {
     const own = this.#byClient.get(client) ?? [];
     for (const [broker, leases] of Map.groupBy(own, ({ current }) => current.handle.brokerName)) {
@@ -118,7 +119,7 @@ export class ReceiptHandleRenewal {
     }
   }
 
-  /** One round for all clients. It includes the leases that are added while it runs. */
+  /** Releases the leases at one broker, including those that other clients add meanwhile. */
   async #release(broker: string, leases: Lease[]): Promise<void> {
     const release = (current: ReceiptHandle) =>
       this.#settlement.changeInvisibleTime(current, this.#config.invisibleTimeMillisWhenClear);
@@ -155,7 +156,7 @@ export class ReceiptHandleRenewal {
   }
 
   #trackRequest<T>(lease: Lease, request: Promise<T>, onSuccess: (result: T) => void): Promise<T> {
-    // The caller gets the error.
+    // The error is ignored here, because the caller gets it from `request`.
     lease.busy = request
       .then(onSuccess, () => undefined)
       .then(() => {
@@ -164,7 +165,9 @@ export class ReceiptHandleRenewal {
     return request;
   }
 
-  /** An ordered message keeps its handle when another proxy renews it, so its broker decides. */
+  /**
+   * Refuses an expired handle, except for an ordered message: another proxy may have renewed that one.
+   */
   #requireUnexpired(receipt: ReceiptHandle): ReceiptHandle {
     const lateMs = this.#clock.wallMs() - visibleMs(receipt);
     if (lateMs < 0 || receipt.handle.reviveQueueId === ORDERED_REVIVE_QUEUE) return receipt;

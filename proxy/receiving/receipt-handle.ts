@@ -42,7 +42,6 @@ export function parseReceiptHandle(
   );
 }
 
-/** The time at which the message is delivered again. */
 export function visibleMs({ handle }: ReceiptHandle): number {
   return handle.popMs + handle.invisibleMs;
 }

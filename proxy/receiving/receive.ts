@@ -52,7 +52,6 @@ export interface ConsumerParts {
   readonly spans: MessageSpans | undefined;
 }
 
-/** A checked request. */
 interface Receive {
   readonly request: Request<'ReceiveMessage'>;
   readonly context: CallContext;
@@ -76,7 +75,7 @@ const ANSWER_MS_MAX = 6000;
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
 const LARGE_BYTES = 64 * 1024;
 const INFLATION_GUESS = 32;
-/** An answer pauses when inflating has made it this much larger. */
+/** An answer pauses each time decompression has added this many bytes. */
 const INFLATED_STEP_BYTES = 1024 * 1024;
 const NOTHING_FOUND: readonly number[] = [
   responseCodes.POLLING_TIMEOUT,
@@ -96,12 +95,12 @@ export async function receive(
   try {
     const group = await parts.cluster.group(asked.group, asked.topic);
     const popped = await pop(parts, asked, group);
-    // An answer without memory would be dropped, and its messages would lose an attempt.
+    // Wait for memory. Otherwise the answer would be dropped, and its messages would lose an attempt.
     if (!hasRoom(asked, popped)) await waitForMemory(parts, asked, popped);
     const exhausted = exhaustedOf(popped, group);
     const wanted = popped.filter((message) => {
       const settled = settleUnwanted(parts, asked, message, exhausted.includes(message));
-      // If that fails, the message comes again after its invisible time.
+      // If settling fails, the message comes again after its invisible time.
       if (settled !== undefined) parts.cluster.inBackground('an unwanted message', settled);
       return settled === undefined;
     });
@@ -115,7 +114,7 @@ export async function receive(
   }
 }
 
-/** The size of a compressed body is known only after it was inflated. */
+/** Estimates the size of the bodies. The real size of a compressed body is not known yet. */
 function bytesOf(popped: readonly Popped[]): number {
   return popped.reduce((sum, { record: { body, sysFlag } }) => {
     return sum + body.length * ((sysFlag & SYS_FLAG.compressed) === 0 ? 1 : INFLATION_GUESS);
@@ -251,7 +250,7 @@ function askBroker(
   const maxMsgNums = Math.min(request.batchSize, BATCH_MAX);
   const { attemptId } = request;
   const invisibleTime = asked.invisibleMs;
-  // The broker then uses its own clock.
+  // With a born time of 0, the broker uses its own clock.
   const bornTime = 0;
   if (isLite(asked, settings)) {
     const header = {
@@ -304,8 +303,8 @@ async function chooseBroker(
 }
 
 /**
- * In a FIFO group or a lite topic, returns only the first message of each queue: the consumer may never
- * have reached the later messages.
+ * The messages that have used up their retries. In a FIFO group or a lite topic, only the first message
+ * of each queue counts, because the consumer may never have reached the later messages.
  */
 function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig): Popped[] {
   const exhausted = popped.filter(({ retries }) => retries > Math.max(0, group.retryMaxTimes));
@@ -316,7 +315,7 @@ function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig):
   return exhausted.filter((_, index) => queues[index] !== queues[index - 1]);
 }
 
-/** Undefined if the message goes to the client. */
+/** Acknowledges, dead-letters or returns an unwanted message; undefined if it goes to the client. */
 function settleUnwanted(
   { settlement }: ConsumerParts,
   { context, filter, topic }: Receive,
@@ -325,7 +324,7 @@ function settleUnwanted(
 ): Promise<unknown> | undefined {
   const { receipt } = popped;
   if (!passesTags(filter, popped)) return settlement.ack(receipt);
-  // A dead letter keeps the count of the group that gave it up.
+  // A dead letter still has the retry count of its original group, so do not dead-letter it again.
   if (isExhausted && !isDeadLetterTopic(topic)) {
     return settlement.deadLetter(receipt);
   }
@@ -367,7 +366,7 @@ async function deliver(
     addedBytes += bytes - record.body.length;
     respond(call, response, { message: toApiMessage(record, properties, delivery) });
   };
-  // Other answers may take the room meanwhile. The inflated body is then dropped instead of waiting.
+  // If other answers use up the memory meanwhile, the decompressed body is dropped, not kept waiting.
   const sendInflated = async (popped: Popped): Promise<boolean> => {
     const plain = await findPlainBody(clock, popped.record, roomBytes);
     const fits = (plain?.length ?? 0) <= LARGE_BYTES || call.hasRoomFor(bytesOf(messages));

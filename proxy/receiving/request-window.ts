@@ -1,6 +1,7 @@
 /**
- * Limits the requests about single messages that are under way to each broker. Further requests wait,
- * and their groups take turns, so that a consumer that returns all its messages at once delays nobody.
+ * Limits the requests about single messages that are in flight to each broker. Further requests wait,
+ * and their groups are served in rotation. So a consumer that returns all its messages at once delays
+ * nobody.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, Lanes } from '../../runtime/mod.ts';
@@ -8,9 +9,9 @@ import { StatusError } from '../api/status.ts';
 
 export const WINDOW = 256;
 export const WAITING_MAX = 50_000;
-/** Extra places beyond the limit, for groups that have no request waiting. */
+/** Extra requests that may wait beyond the limit, for groups that have no request waiting. */
 const RESERVE = 5000;
-/** After this long, the client has given up. */
+/** The longest wait. After this time, the client has given up. */
 export const WAIT_MS_MAX = 10_000;
 
 interface Waiter {
@@ -58,7 +59,7 @@ export class RequestWindow {
     return new Promise((wake) => groups.add(group, { sinceMs: this.#clock.monotonicMs(), wake }));
   }
 
-  /** Gives a free place to the next request. Returns false if no request waits. */
+  /** Gives a free slot to the next waiting request. Returns false if no request waits. */
   #passOn({ groups }: Broker): boolean {
     while (!groups.isEmpty) {
       const waiter = groups.take(groups.next);

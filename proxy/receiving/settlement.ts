@@ -16,11 +16,11 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { ReceiptHandle } from './receipt-handle.ts';
 import { RequestWindow } from './request-window.ts';
 
-/** With a filter, the offsets of one pop can be far apart, and their bit set large. */
+/** Limits the bit set of a batch. With a filter, the offsets of one pop can be far apart. */
 const BITS_MAX = 4096;
 const BATCH_MAX = 1024;
 const DEAD_LETTER_LEVEL = -1;
-/** The id only distinguishes a lost message from the message that has its offset now. */
+/** The message id is needed only to tell a lost message from a new message at the same offset. */
 const ID_LENGTH_MAX = 256;
 
 interface Batch {
@@ -59,8 +59,8 @@ export class Settlement {
   }
 
   /**
-   * The message is delivered again `invisibleMs` from now; if it is suspended, without using up an
-   * attempt. Returns its new receipt handle.
+   * Makes the message visible again `invisibleMs` from now, and returns its new receipt handle. If the
+   * message is suspended, the next delivery does not use up an attempt.
    */
   async changeInvisibleTime(
     receipt: ReceiptHandle,

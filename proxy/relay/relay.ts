@@ -24,18 +24,18 @@ interface RelayParts {
   readonly noteRefusal: NoteRefusal;
 }
 
-/** For each connection. */
+/** Maximum number of open requests on one connection. */
 const OPEN_REQUESTS_MAX = 4096;
 /** The memory of an open request without its body, estimated. */
 const REQUEST_BYTES = 4096;
-/** A connection may use a reserve if its open requests need at most this and 1/8 of the free memory. */
+/** A connection may use the reserve if it needs at most this much, and at most 1/8 of what is free. */
 const MODEST_BYTES = 262_144;
 /** Long polls have their own memory: this multiple of the memory for other requests. */
 const POLL_FACTOR = 2;
 
 export class Relay implements Dispatcher {
   readonly sessions = new Map<ServerConnection, Session>();
-  /** `draining`: clients are sent away if they understand that. `closing`: all are refused. */
+  /** `draining`: clients that support `GO_AWAY` get it. `closing`: all clients are refused. */
   state: 'open' | 'draining' | 'closing' = 'open';
   /** Requests that wait for brokers, without long polls. */
   openRequests = 0;
@@ -43,7 +43,7 @@ export class Relay implements Dispatcher {
   readonly #access: ProxyAccess | undefined;
   readonly #openBytesMax: number;
   readonly #heartbeatMemory: HeartbeatMemory;
-  /** The memory of open requests, in all and by the broker that they name. */
+  /** The memory of open requests, in total and for each broker. */
   #openBytes = 0;
   readonly #openBytesByBroker = new Map<string, number>();
   #openPolls = 0;
@@ -71,7 +71,7 @@ export class Relay implements Dispatcher {
     const bytes = command.body.length + counted * REQUEST_BYTES;
     this.#count(command, connection, bytes);
     const hasRoom = this.#hasRoom(command, connection);
-    // One turn may refuse hundreds of requests, which must not keep other requests out.
+    // Stop counting a refused request at once, so that many refusals do not keep other requests out.
     if (!hasRoom) this.#count(command, connection, -bytes);
     const answered = this.#serve(command, connection, hasRoom)
       .catch((error: unknown) => outcomeFor(cluster.internalErrors, name, error))
@@ -135,7 +135,7 @@ export class Relay implements Dispatcher {
     connection.waitingBodyBytes += bytes;
   }
 
-  /** Neither a broker that hangs nor a client that floods may take the memory of the others. */
+  /** The last quarter of the memory is reserved for brokers and clients with few open requests. */
   #hasMemory(command: Command, { waitingBodyBytes }: ServerConnection): boolean {
     const used = this.#openBytes / this.#openBytesMax;
     if (used <= 3 / 4) return true;
@@ -150,7 +150,7 @@ export class Relay implements Dispatcher {
     if (openRequests > OPEN_REQUESTS_MAX || !this.#hasMemory(command, connection)) return false;
     if (pollingMsOf(command) === 0) return true;
     const pollsMax = (POLL_FACTOR * this.#openBytesMax) / REQUEST_BYTES;
-    // The last quarter is for connections with less than their share.
+    // The last quarter of the limit is reserved for connections that use less than their share.
     const isModest = openRequests * this.sessions.size <= pollsMax / 2;
     return this.#openPolls <= (isModest ? pollsMax : (pollsMax * 3) / 4);
   }

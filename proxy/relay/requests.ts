@@ -71,7 +71,6 @@ const SPECIAL: Readonly<Record<string, Serve>> = {
   },
 } satisfies Partial<Record<keyof typeof brokerRequests | keyof typeof nameServerRequests, Serve>>;
 
-/** By request code. */
 export const relayedRequests: ReadonlyMap<
   number,
   { readonly name: string; readonly serve: Serve }
@@ -102,7 +101,7 @@ async function route({ cluster, config, connection, command }: Relayed): Promise
     host: config.remotingAccessAddr || connection.local.host,
     port: config.remotingAccessPort || connection.local.port,
   });
-  // Even for a group without a master: the client would not notice a new master for half a minute.
+  // Always name a master. Otherwise the client would not notice a new one for half a minute.
   const brokerDatas = found.brokerDatas.map((broker) => ({
     ...broker,
     brokerAddrs: new Map([[0, address]]),
@@ -131,7 +130,8 @@ async function toNamedIfTypeFits(
   if (topic !== undefined && request.config.enableTopicMessageTypeCheck && !isDerivedTopic(topic)) {
     requireTopicName(topic);
     await request.cluster.requireTopicFor(topic, type).catch((error: unknown) => {
-      // Everything else is left to the broker, which may create the topic.
+      // Refuse only a wrong message type. Other errors are left to the broker, which may create the
+      // topic.
       const { code, message } = statusOf(error);
       if (code === CODE.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE) {
         throw new Failure('IllegalMessage', message);
@@ -171,7 +171,7 @@ async function toNamed(
   }
 }
 
-/** Clients before 5.0 do not say which broker they mean. */
+/** The only broker group, for clients before 5.0, which do not say which broker they mean. */
 async function onlyBroker({ masters }: Cluster): Promise<string> {
   const [first, ...others] = await masters.names();
   if (first !== undefined && others.length === 0) return first;
@@ -197,8 +197,9 @@ async function toAny(
 }
 
 /**
- * Answers as soon as one broker has answered. The answer's fields are dropped: they would allow the
- * client to send short heartbeats, which another broker may not understand.
+ * Sends the request to all brokers, and answers as soon as one has answered. The answer's fields are
+ * dropped: they would allow the client to send short heartbeats, which another broker may not
+ * understand.
  */
 async function toAll(request: Relayed): ReturnType<Serve> {
   const names = await request.cluster.masters.names();

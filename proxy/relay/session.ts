@@ -16,15 +16,15 @@ import { outcomeFor } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClientLabels } from '../metrics.ts';
 
-/** How long the other side may take, beyond any polling time. */
+/** How long a broker or client may take to answer, in addition to any polling time. */
 const ANSWER_MS_MAX = 10_000;
 const POLLING_MS_MAX = 120_000;
 const HEADER_LENGTH_MAX = 262_144;
-/** While more than this waits for the client, large answers stay with the broker. */
+/** While the client has more unsent bytes than this, the proxy reads no large answers from brokers. */
 const UNSENT_BYTES_MAX = 1_048_576;
 const KEY_LENGTH_MAX = 255;
 const KEPT_HEARTBEAT_BYTES_MAX = 65_536;
-/** Smaller heartbeats are not counted: the limit of connections bounds them. */
+/** Smaller heartbeats are not counted, because the limit on connections bounds their memory. */
 const COUNTED_HEARTBEAT_BYTES_MIN = 2048;
 
 /** The memory for the heartbeats that all sessions keep. */
@@ -50,7 +50,8 @@ export class Session {
       kind: 'remoting',
       mayRead: () => client.waitingBytes <= UNSENT_BYTES_MAX,
       onRequest: (command, broker) => this.#askClient(command, broker),
-      // The client does not notice a new master, which must know the client before its first pull.
+      // Repeat the heartbeat on each new connection: a new master needs it, and the client would not
+      // know.
       onConnected: (address) => {
         if (this.#heartbeat !== undefined) {
           cluster.inBackground('a heartbeat', this.#remoting.notify(address, this.#heartbeat));
@@ -91,7 +92,7 @@ export class Session {
     });
   }
 
-  /** Without a kept heartbeat, a new master learns of the client from the next heartbeat. */
+  /** Keeps the heartbeat if it fits. If not, a new master must wait for the client's next heartbeat. */
   #keep(command: Command): void {
     this.forgetHeartbeat();
     const { length } = command.body;
@@ -99,7 +100,7 @@ export class Session {
     if (bytes > Math.min(KEPT_HEARTBEAT_BYTES_MAX, this.#memory.freeBytes)) return;
     this.#countedBytes = bytes;
     this.#memory.freeBytes -= bytes;
-    // The frame's memory is a part of a pool, and would keep the whole pool alive.
+    // Copy the body, because it is part of a buffer pool and would keep the whole pool alive.
     this.#heartbeat = { ...command, body: Buffer.alloc(length, command.body) };
   }
 
@@ -116,7 +117,7 @@ export class Session {
   }
 }
 
-/** A header may grow sixfold when it is encoded again, and must still fit its format. */
+/** Refuses a large header. It may grow sixfold when it is encoded again, and must still fit a frame. */
 export function requireForwardable(command: Command): void {
   const fields = Object.entries(command.fields);
   const length = fields.reduce(

@@ -11,7 +11,7 @@ export interface OutgoingMessage {
   readonly topic: string;
   readonly id: string;
   readonly type: MessageType;
-  /** Its message group or lite topic, whose messages must stay in order; or empty. */
+  /** The message group or lite topic whose messages must stay in order; empty if there is none. */
   readonly group: string;
   readonly sysFlag: number;
   readonly bornMs: number;
@@ -66,7 +66,7 @@ export function toOutgoing(
   return { topic, id, type, group: messageGroup || liteTopic, sysFlag, bornMs, properties, body };
 }
 
-/** As in RocketMQ, the fields decide and not the declared type, except for transactions. */
+/** As in RocketMQ, the type follows from the fields. The declared type counts only for transactions. */
 function typeOf({
   messageType,
   deliveryTimestamp,
@@ -123,7 +123,7 @@ function userProperties(config: ProxyConfig, message: ApiMessage): string {
   if (tag !== '') text += property(PROPERTY.TAGS, checked(tag, 'ILLEGAL_MESSAGE_TAG', 'tag'));
   for (const key of keys) if (key !== '') checked(key, 'ILLEGAL_MESSAGE_KEY', 'key');
   if (keys.length > 0) text += property(PROPERTY.KEYS, keys.join(' '));
-  // A character has at most three bytes, so most messages need no count.
+  // A character has at most three bytes, so for most messages the bytes need not be counted.
   if (3 * text.length <= config.maxUserPropertySize) return text;
   const bytes = Buffer.byteLength(
     tag + keys.join('') + pairs.map(({ key, value }) => key + value).join(''),
@@ -195,7 +195,7 @@ function liteProperty(config: ProxyConfig, liteTopic: string, type: MessageType)
   return property(PROPERTY.LITE_TOPIC, liteTopicName(config, liteTopic));
 }
 
-/** A broker would drop the priority of a message of another type. */
+/** Refuses a priority on a message of another type, because a broker would silently drop it. */
 function priorityProperty({ priority }: System, type: MessageType): string {
   if (priority === undefined) return '';
   if (priority < 0) refuse('BAD_REQUEST', `its priority is ${priority}, expected 0 or more`);

@@ -22,7 +22,7 @@ interface ProducerParts {
   readonly sendLimit: CallLimit;
 }
 
-/** These calls share their connection with the calls of other clients, so they must stay small. */
+/** Limits ids, because these requests share their broker connection with other clients. */
 const ID_LENGTH_MAX = 1024;
 
 const DECISIONS = new Map<number, number>([
@@ -41,7 +41,7 @@ export function producerHandlers(
       const topic = topicName(request.topic);
       const { brokerName, queueOffset, logOffset } = parseTransactionId(request.transactionId);
       const commitOrRollback = DECISIONS.get(request.resolution);
-      // Without a decision, the broker asks again later.
+      // If the producer has not decided, do nothing. The broker asks again later.
       if (commitOrRollback === undefined) return { status: OK };
       await cluster.request(brokerName, brokerRequests.END_TRANSACTION, {
         what: 'end the transaction',
@@ -85,7 +85,7 @@ async function send(
   context: CallContext,
 ): Promise<Response<'SendMessage'>> {
   const { sender, sendLimit, clients, cluster } = parts;
-  // A batch is refused before the work for each of its messages.
+  // Check the limit first, so that a batch is refused before any work on its messages.
   const count = request.messages.length;
   if (count > 1) sendLimit.requireRoom(context.call.remote, count, 0);
   const messages = outgoingOf(parts, request, context);

@@ -1,7 +1,7 @@
 /**
- * Carries sends to brokers, on one connection each. It does what `RemotingClient.request` does, at a
- * fraction of the cost: requests are written straight into the output, answers are read in place,
- * and one timer serves all sends.
+ * Carries sends to brokers, on one connection for each broker. It does what `RemotingClient.request`
+ * does, at a fraction of the cost: requests are written straight into the output, answers are read from
+ * the input buffer, and one timer serves all sends.
  */
 
 import {
@@ -38,7 +38,7 @@ interface Waiting {
 }
 
 const TICK_MS = 250;
-/** After this time further sends avoid the broker. */
+/** If a send has no answer after this many ticks, further sends avoid its broker. */
 const SLOW_TICKS = 3;
 /** Longer than a broker waits for its disk or its replicas. */
 const TIMEOUT_TICKS = 24;
@@ -47,8 +47,8 @@ export class SendConnections {
   readonly #remoting: RemotingClient;
   readonly #connections = new Map<string, ClientConnection>();
   /**
-   * By opaque id. An id is used again after its answer, or after its connection has ended. A `Map`
-   * would keep finished sends alive in its old tables until the next full garbage collection.
+   * The open sends, indexed by opaque id. An id is reused after its answer, or after its connection has
+   * ended. A `Map` would keep finished sends alive until the next full garbage collection.
    */
   readonly #waiting: (Waiting | undefined)[] = [];
   readonly #freeIds: number[] = [];
@@ -130,9 +130,7 @@ export class SendConnections {
     }
   }
 
-  /**
-   * A broker that does not answer may have died without closing its connection, so close it here.
-   */
+  /** Times out old sends and closes their connection, because the broker may have died silently. */
   #expire(masters: Masters): void {
     this.#tick++;
     for (const waiting of this.#waiting) {

@@ -29,12 +29,14 @@ const FIELD_PREFIX_BYTES = 7;
 const FIXED_BYTES_MAX = 256;
 /** Enough for the signature, and for the name and address of a client. */
 const ACCESS_BYTES_MAX = 1024;
-/** A larger body is sent from where it is. */
+/** A larger body is sent from its own buffer, without a copy. */
 const COPIED_BYTES_MAX = 65_536;
 
 const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
 
-/** The default topic (`c`) does not exist, so that a send never creates a deleted topic again. */
+/**
+ * The default topic (`c`) is one that does not exist, so that a send never recreates a deleted topic.
+ */
 const FIXED_FIELDS = { a: 'PROXY', c: '?', d: '1', h: '0' };
 const START = new Piece(
   encodeCommand({

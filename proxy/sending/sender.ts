@@ -26,7 +26,7 @@ export interface SendResult {
   readonly recallHandle?: string | undefined;
 }
 
-/** After these answers a new route may have another queue. */
+/** Response codes after which the send is retried with a fresh route, which may have another queue. */
 const STALE_ROUTE_CODES: ReadonlySet<number> = new Set([
   responseCodes.NO_PERMISSION,
   responseCodes.TOPIC_NOT_EXIST,
@@ -72,7 +72,7 @@ export class Sender {
         const connection =
           this.#findConnection(connections, queue) ??
           (await connections.connect(await masters.requireAddress(queue.brokerName)));
-        // A client that has given up may have sent later messages. This message must not follow them.
+        // Drop the message if the client gave up. Otherwise it could be stored after later messages.
         if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
         const stored = await connections.send(connection, message, queue, caller.clientFields);
         return resultOf(message, queue, stored);
@@ -124,7 +124,7 @@ function isStaleRouteError(error: unknown): boolean {
   return error instanceof RemoteRefusal && STALE_ROUTE_CODES.has(error.code);
 }
 
-/** After a broken connection the message may have been stored, and a transaction must not be stored twice. */
+/** A half message is not retried after a broken connection, because it may already be stored. */
 function isRetryable({ type }: OutgoingMessage, error: unknown): boolean {
   const mayBeStored = error instanceof NetworkError && error.code !== 'Refused';
   return isUnavailable(error) && !(mayBeStored && type === 'TRANSACTION');

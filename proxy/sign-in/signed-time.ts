@@ -1,6 +1,6 @@
 /**
- * Whether the time that a gRPC client has signed is recent. Most official clients write their local
- * time and add a `Z`, so every zone is possible unless the options name some.
+ * Checks whether the time that a gRPC client has signed is recent. Most official clients write their
+ * local time and add a `Z`, so every time zone is accepted unless the options list some.
  */
 import { listOf } from '../../access/mod.ts';
 import { rememberingLast } from '../../protocol/mod.ts';
@@ -14,7 +14,7 @@ const UTC = [[0, 0]] as const;
 const LOCAL = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
 /** The format of the Rust client. */
 const WITH_ZONE = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/;
-/** Java and C# use the calendar and digits of their locale: Persian, Islamic, or not ASCII. */
+/** Times that cannot be parsed: Java and C# use the calendar and the digits of their locale. */
 const OF_LOCALE = /^(?:14\d{6}T\d{6}|\?{8}T\?{6})Z$/;
 const BUDDHIST_YEAR = /^25\d\d(?=\d{4}T)/;
 const BUDDHIST_YEARS_AHEAD = 543;

@@ -1,8 +1,9 @@
 /**
- * Requests that wait for their user, for the check of their token, or after failed sign-ins. The
- * requests of one user on one connection are checked one after another, in their order.
+ * Requests that wait until their user is loaded, their token is checked, or the delay after failed
+ * sign-ins is over. The requests of one user on one connection are checked one after another, in their
+ * order.
  *
- * Bounds: slowed requests may take `bytesMax` together, and so may all other requests.
+ * Bounds: delayed requests may use `bytesMax` together, and so may all other requests.
  */
 import type { SignIn } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
@@ -53,7 +54,7 @@ export class WaitingChecks {
     const lines = this.#lines.get(signIn) ?? new Map<string, Line>();
     const kind = signIn.isSlowed(userName) ? 'slowed' : 'others';
     const bytes = check.bytes + REQUEST_BYTES;
-    // One small request of each connection always has room, or a guesser could lock others out.
+    // Always allow one small request per connection, or a password guesser could lock others out.
     const isModest = lines.size === 0 && check.bytes <= REQUEST_BYTES;
     if (this.#bytes[kind] > this.#bytesMax && !isModest) refuse('too many wait to sign in');
     const line = lines.get(userName) ?? { last: Promise.resolve(), count: 0 };

@@ -27,7 +27,6 @@ export interface MethodRow {
 
 export interface DescribedFile {
   readonly name: string;
-  /** The full names of its services and messages. */
   readonly symbols: readonly string[];
   readonly bytes: Buffer;
 }
@@ -71,7 +70,7 @@ const fileDescriptor = message({
 
 type Described<C extends MessageCodec<unknown>> = Written<Decoded<C>>;
 
-/** The messages of one file. Each is named for the place of its first use. */
+/** The message types of one file. Each type is named after the place of its first use. */
 class Types {
   readonly #packageName: string;
   readonly #names = new Map<Table, string>();

@@ -26,7 +26,6 @@ export class Health {
     ],
   ]);
 
-  /** The open watches, with the service name that each has asked for. */
   readonly #watches = new Map<Call, string>();
   #state: 'starting' | 'ready' | 'stopping' = 'starting';
 

@@ -26,6 +26,7 @@ export interface Attempt {
   readonly identify: (refusesStranger: () => boolean) => Stranger | undefined;
   /** Why this user may not make the request, whatever its rules say. */
   readonly forbidden?: string | undefined;
+  /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
   /** The header field in which a dashboard names a person, and the rights that the person needs. */
   readonly person?: { readonly field: string; readonly needs: Attempt['needs'] } | undefined;
@@ -202,9 +203,7 @@ function compiledRulesOf(user: StoredUser): readonly Rule[] {
   return rules;
 }
 
-/**
- * Whether the request names the metadata journal, whose passwords stay valid once access is enforced.
- */
+/** Whether the request names the metadata journal, which holds passwords that stay valid. */
 function namesJournal({ needs }: Attempt): boolean {
   try {
     return needs().some(({ type, name }) => type === 'Topic' && name === METADATA_JOURNAL_TOPIC);

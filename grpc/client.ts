@@ -34,9 +34,7 @@ import { HeaderNames } from './header-names.ts';
 import { encodeField } from './response-headers.ts';
 import { encodeSetting, readSettings } from './settings.ts';
 
-/**
- * Below half of the default flow-control window, because this client never enlarges a stream's window.
- */
+/** Below half of the default flow-control window, which this client never enlarges for a stream. */
 const RESPONSE_BYTES_MAX = 30_000;
 const INPUT_BYTES_MAX = 256 * 1024;
 /** Allows for answers to pings. More unsent bytes than this mean that the server does not read. */

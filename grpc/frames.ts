@@ -66,6 +66,7 @@ export class ConnectionError extends Error {
   }
 }
 
+/** A stream id or a window increment, without the reserved bit. */
 export function readInt31(buffer: Buffer, at: number): number {
   return buffer.readInt32BE(at) & INT31_MAX;
 }

@@ -14,9 +14,7 @@ import type {
 import { Stream, type StreamOwner } from './stream.ts';
 
 export interface HttpOwner extends StreamOwner {
-  /**
-   * Discards the rest of the request's body. Returns whether the answer must wait for the body's end.
-   */
+  /** Called if a request is answered early. Returns true if the answer must wait for the body's end. */
   ignoreBody(stream: HttpStream): boolean;
   /** Omit `bytes` if the length of the body is not known. */
   sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void;

@@ -121,9 +121,7 @@ export class ProxyAccess {
   readonly #clock: Clock;
   readonly #waiting: WaitingChecks;
   readonly #whyOld: ReturnType<typeof signedTimeCheck>;
-  /**
-   * Keyed by client id: a stream's metadata never changes, so a new token comes only with other calls.
-   */
+  /** Keyed by client id, because a stream keeps its first token, and only other calls renew it. */
   readonly #expiry: Expiry<string, Call>;
   readonly #streams = new WeakMap<Call, { readonly openedMs: number; signedInMs?: number }>();
   readonly #config: ProxyConfig;

@@ -71,9 +71,7 @@ const MEMORY_PER_RECEIVE = 16_384;
 const POP_MS = 0.2;
 const CONTACT_PAUSE_MS = 500;
 const ADDRESS_SERVER_MS = 10_000;
-/**
- * Long polls get this long to finish. If a poll is cut off, the messages that it took stay invisible.
- */
+/** Time for long polls to finish. If a poll is cut off, the messages that it took stay invisible. */
 const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 10;
 

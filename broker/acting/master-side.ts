@@ -53,6 +53,7 @@ export interface MasterSideParts {
   readonly escaped: TakenEscapes;
   readonly members: Members;
   readonly client: Pick<RemotingClient, 'request'>;
+  /** Where this broker serves clients and slaves. */
   readonly addresses: { readonly masterAddress: string; readonly masterHaAddress: string };
   /** Returns the messages that this broker passed on to other groups while it was a slave. */
   readonly ownEscapes: () => SlaveProgress['escaped'];
@@ -66,9 +67,7 @@ export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
   /** Log offset of the last offset reset. A slave whose journal is not past it may miss that reset. */
   #resetAt = 0;
-  /**
-   * The slaves that have messages which this master has lost. It waits for them even if they are down.
-   */
+  /** Slaves that have messages which this master has lost. It waits for them even if they are down. */
   readonly #onlyCopies = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;

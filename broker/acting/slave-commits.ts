@@ -97,10 +97,7 @@ export class SlaveCommits implements OffsetWatcher {
     }
   }
 
-  /**
-   * Call it after the log was truncated, because new messages will reuse the offsets past a queue's
-   * end.
-   */
+  /** Lowers the commits after a truncation, because new messages will reuse the lost offsets. */
   limitTo(queueEnd: (topic: string, queueId: number) => number): void {
     for (const commit of this.all()) {
       const end = queueEnd(halvesOf(commit.key)[0], commit.queueId);

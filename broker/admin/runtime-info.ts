@@ -58,6 +58,7 @@ export interface RuntimeFacts {
   readonly timed: {
     readonly waiting: number;
     readonly notOnWheel: number;
+    /** How late delivery is. */
     readonly lateMs: number;
   };
 }

@@ -92,6 +92,7 @@ export class Statistics {
   /** When each round began. */
   readonly #times = new History(0, 0, true);
   #round = 0;
+  /** When the round before this one began. */
   #formerMs: number;
   #day: number | undefined;
   #timer: Timer | undefined;

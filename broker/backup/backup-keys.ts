@@ -60,9 +60,7 @@ export class BackupKeys {
     return hasDropped || this.usedSince(last).length > 0;
   }
 
-  /**
-   * Whether the key was removed from the key file. False without a file: the keys are kept elsewhere.
-   */
+  /** Whether the key was removed from the key file. Always false if no key file is configured. */
   isDropped(id = NO_KEY): boolean {
     return id !== NO_KEY && this.file.path !== '' && !this.file.ids.includes(id);
   }

@@ -53,6 +53,7 @@ interface Mark {
   readonly lastSum: string | undefined;
 }
 
+/** Undefined if the broker takes no backups. */
 export function createBackups(
   sources: Sources,
   { group, journal, light, users, userSharing }: Group,

@@ -6,9 +6,9 @@
  *
  * A part has whole records from one file of the log. Its SUM is the SHA-256 of PREVIOUS and its bytes,
  * and PREVIOUS is the beginning of the SUM of the part before it. So the parts form chains, and a log
- * that has lost its tail and gone on makes a branch. A key always names the same bytes.
+ * that was truncated and has grown again makes a branch. An object key always names the same bytes.
  *
- * A manifest is written last. Its key has all that schedule and retention need, so they read no object.
+ * A manifest is written last. Its key has all that scheduling and retention need, so they only list.
  *
  * An encrypted object has `.KEY` after its SUM, the id of its encryption key. The SUM of such a part is
  * hidden by that key, so each key has chains of its own. A manifest also has `-KEY` there for each
@@ -57,6 +57,7 @@ export interface Backup extends Origin {
   readonly end: number;
   /** The link of the backup's last part. */
   readonly head: string;
+  /** The bytes that the backup added to the bucket. */
   readonly addedBytes: number;
   /** When the backup was written, by the bucket's clock; absent until the bucket has listed it. */
   readonly writtenMs?: number;

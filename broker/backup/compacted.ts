@@ -1,11 +1,11 @@
 /**
- * The part of compacted topics that has left the log, in a bucket:
+ * Backs up the records of compacted topics that have left the log. The objects in the bucket are:
  *
  *     CLUSTER/compacted/ID/GROUP/START_SUM    consecutive records of one queue
  *
  * START is the offset at which the log of the backup begins, and SUM the SHA-256 of the bytes. The
- * manifest lists them. Backups with the same START share them; another START uploads all again.
- * So does another encryption key, which is named and hides the SUM as in `catalog.ts`.
+ * manifest lists the objects. Backups with the same START and encryption key share them; otherwise all
+ * are uploaded again. As in `catalog.ts`, the name of an encrypted object has the key and a hidden SUM.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Bucket } from '../../bucket/mod.ts';

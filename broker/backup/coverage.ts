@@ -16,9 +16,7 @@ export interface Window {
   readonly untilMs: number;
 }
 
-/**
- * The backups before (`base`) and after (`top`) a restore time. They are the same for an exact match.
- */
+/** The backups before (`base`) and after (`top`) a restore time; the same for an exact match. */
 export interface Span {
   readonly base: Backup;
   readonly top: Backup;

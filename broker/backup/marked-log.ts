@@ -48,8 +48,8 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
     isUnchanged: () => findSnapshotTime(store, lastRecord, end) === timeMs,
     requireUnchanged: () => void requireTime(timeMs),
     hasEndOf(backup) {
-      // Every snapshot's last record has the same size. This avoids the queue, which is slow or
-      // damaged.
+      // Find the record by its size, which is the same in all snapshots. A search of the queue would be
+      // slow, and the queue may be damaged.
       const storeMs = findSnapshotTime(store, backup.end - (end - lastRecord), backup.end);
       // If a clock was wrong, the backup's time can be later than the time of its snapshot.
       return backup.end <= end && storeMs !== undefined && storeMs <= backup.timeMs;

@@ -29,6 +29,7 @@ export function readTarHeader(block: Buffer): TarFile | undefined {
   try {
     header = new Header(block);
   } catch {
+    // The library throws if a field is not a number in any notation.
     return undefined;
   }
   const { cksumValid, type, path, size } = header;

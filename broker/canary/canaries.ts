@@ -36,6 +36,7 @@ interface CanariesParts {
   readonly clock: Clock;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
   readonly consumers: Pick<Consumers, 'find'>;
+  /** Tells the members to rebalance. */
   readonly notify: (group: ConsumerGroup) => void;
 }
 
@@ -113,9 +114,7 @@ export class Canaries {
     return versions.length === 1 ? versions[0] : undefined;
   }
 
-  /**
-   * Decides which messages a consumer gets; undefined without a canary. Throws for an unknown client.
-   */
+  /** Which messages a consumer gets; undefined without a canary. Throws for an unknown client. */
   assign(group: string, topic: string, clientId: string | undefined): Assignment | undefined {
     const canary = this.#find(group);
     if (canary === undefined) return undefined;

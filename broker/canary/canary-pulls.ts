@@ -91,9 +91,7 @@ export class CanaryPulls {
     this.#parts = parts;
   }
 
-  /**
-   * A value that changes whenever the group's pulls need other handling; undefined for ordinary pulls.
-   */
+  /** A value that changes when the group's pulls need other handling; undefined for ordinary pulls. */
   findMode(group: string, topic: string): object | 'ending' | undefined {
     const { canaries, offsets } = this.#parts;
     return canaries.findRule(group) ?? (offsets.findVersions(topic, group) && 'ending');
@@ -144,9 +142,7 @@ export class CanaryPulls {
     return this.#plan(queue, reader, assigned ?? assignmentAfterEnd(versions.messages), pull);
   }
 
-  /**
-   * Returns false if the caller must commit as usual. Throws a `Failure` if the sender is no consumer.
-   */
+  /** Returns false for an ordinary commit. Throws a `Failure` if the sender is not a consumer. */
   commit(place: GroupQueue, offset: number, { connection, fields }: Sender): boolean {
     const { canaries, offsets } = this.#parts;
     const { group, queueId, topic } = place;

@@ -24,9 +24,7 @@ export interface Reader {
   /** For each version, the offset before which the client has received all unconsumed messages. */
   readonly given: Record<ConsumerVersion, number>;
   givenMs: number;
-  /**
-   * Set if the client was moved back from offset `from`. It may still send old commits until `untilMs`.
-   */
+  /** Set if the client was moved back from `from`. It may still send old commits until `untilMs`. */
   stale: { readonly from: number; readonly untilMs: number } | undefined;
 }
 
@@ -79,9 +77,7 @@ export class PulledQueue {
     return reader;
   }
 
-  /**
-   * Whether a pull from `offset` would skip messages of the version that the reader has not received.
-   */
+  /** Whether a pull from `offset` would skip messages of the version that the reader never got. */
   hasGap({ given }: Reader, version: ConsumerVersion, offset: number): boolean {
     return offset > Math.max(given[version], this.positionOf(version));
   }

@@ -98,9 +98,7 @@ export class Producers {
     return members && [...members.values()];
   }
 
-  /**
-   * The producers that may be asked about a transaction: only its owner's, as anyone can join a group.
-   */
+  /** The producers of the transaction's owner. Others are not asked, as any user can join a group. */
   findDeciders(group: string, half: PropertyLookup): readonly Member[] {
     return (this.find(group) ?? []).filter(({ connection }) =>
       this.owners.mayGetCheck(this.#userOf(connection), half),

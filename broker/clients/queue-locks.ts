@@ -101,6 +101,7 @@ export class QueueLocks {
     return [...held.values()];
   }
 
+  /** Frees the locks that `owner` has as a consumer of these versions. */
   unlock(
     group: string,
     queues: readonly MessageQueue[],

@@ -47,9 +47,7 @@ export class SubscriptionRefresh {
     this.#parts = parts;
   }
 
-  /**
-   * Asks only if the connection is not a member. Its pull may have used another member's subscription.
-   */
+  /** Asks only if the connection is not a member. Its pull may rely on another's subscription. */
   askIfStranger(reading: Reading, connection: ServerConnection): void {
     const members = this.#parts.consumers.find(reading.group)?.members;
     if (members?.has(connection) === false) void this.ask(reading, connection);

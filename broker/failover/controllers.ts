@@ -74,8 +74,8 @@ export class Controllers {
     for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
-        // Assume yes, so a dead controller does not slow sends. An old one gets the replicas' lag
-        // warning.
+        // Assume that a controller which is down can fence, so that it does not slow sends. If it is
+        // too old, the replicas warn it (`lag-warning.ts`).
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }

@@ -59,9 +59,7 @@ export class ControllerElections implements Elections {
   /** The other brokers of the group, cached since this broker's election in case controllers go down. */
   #others: Others;
   #ignoredEpoch = -1;
-  /**
-   * True if the controllers have forgotten this broker while it had a role, until it gets a new role.
-   */
+  /** True from when the controllers forget this broker until they give it a new role. */
   #isDetached = false;
   #isSyncing = false;
   /** The last warning that was logged about the controllers; undefined once the problem is gone. */
@@ -164,9 +162,7 @@ export class ControllerElections implements Elections {
     }
   }
 
-  /**
-   * The live in-sync replica with the lowest id takes the backups. If there is none, the master does.
-   */
+  /** The live in-sync replica with the lowest id takes the backups, or else the master. */
   async isChosenForBackups(): Promise<boolean> {
     if (!this.#replication.hasRole) return false;
     const members = await this.#controllers.askForMembers();
@@ -177,9 +173,7 @@ export class ControllerElections implements Elections {
     return this.#replication.ownId === chosen;
   }
 
-  /**
-   * Whether the controllers' epoch is older than an epoch that this broker shares with other brokers.
-   */
+  /** Whether `masterEpoch` is older than this broker's epoch, or than one that others may know. */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
     const { core, epochs, hasRole, runtime, state } = this.#replication;
     const sharedEpoch = (state.formerRank ?? epochs.last)?.epoch ?? -1;
@@ -303,9 +297,7 @@ export class ControllerElections implements Elections {
     runtime.clock.after(REGISTER_RETRY_MS, () => this.#sync());
   }
 
-  /**
-   * Checks whether the master answers. A slave that reaches no controller may still reach its master.
-   */
+  /** Checks whether the master answers. It may be reachable even if no controller is. */
   async #probe(master: Address | undefined): Promise<void> {
     const hasElectors = (): boolean => this.contact === 'electors';
     if (hasElectors()) this.contact = 'master';
@@ -337,9 +329,7 @@ export class ControllerElections implements Elections {
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
   }
 
-  /**
-   * Finds the in-sync brokers with a full disk. A full replica asks too, to be ready if it is elected.
-   */
+  /** Finds the in-sync brokers with a full disk. A full replica asks too, in case it is elected. */
   async #findFull(): Promise<void> {
     const members = this.#replication.store.isFull
       ? await this.#controllers.askForMembers().catch(withoutAnswer)

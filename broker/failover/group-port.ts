@@ -32,9 +32,7 @@ const CONNECT_MS_MAX = 1000;
  * wait 30 seconds for the answer.
  */
 const FORMER_MS = 100;
-/**
- * While no master can be reached, a relay keeps trying, so that its client waits for the next master.
- */
+/** While no master can be reached, a relay keeps trying, and its client waits. */
 const RETRY_MS = 20;
 const WAIT_MS_MAX = 5000;
 

@@ -138,9 +138,7 @@ class Redirects {
     return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;
   }
 
-  /**
-   * Whether a heartbeat may be a repeat: the first on a connection, or soon after that or a redirect.
-   */
+  /** Whether this is a connection's first heartbeat, or comes soon after the first or a redirect. */
   #mayBeRepeated(connection: ServerConnection): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     const dueFromMs = this.#dueFromMs.get(connection);

@@ -86,9 +86,7 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   return { ...handlers, ...Object.fromEntries(wrapped) };
 }
 
-/**
- * Delays the answer until changed offsets or locks are saved. Without a journal, only files keep them.
- */
+/** Delays the answer until changed offsets or locks are in their files, if there is no journal. */
 function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => unknown): unknown {
   const before = metadata.urgentOffsets;
   const save = (answer: unknown): unknown => {
@@ -101,9 +99,7 @@ function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => u
   return answer instanceof Promise ? answer.then(save) : save(answer);
 }
 
-/**
- * Delays the answer until a checkpoint. Without a journal, a crash could bring deleted messages back.
- */
+/** Waits for a checkpoint. Without a journal, a crash could bring the deleted messages back. */
 async function answerWhenRemoved({ clock, store }: SafeAnswerParts, run: () => unknown) {
   const answer = await run();
   if (!(await staysTrue(clock, CHECKPOINT_WAIT_MS, () => store.hasUnsafeRemovals))) return answer;

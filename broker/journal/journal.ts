@@ -219,9 +219,7 @@ export class MetadataJournal implements LogTable {
     throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
   }
 
-  /**
-   * Skips damaged records. If a master stopped at one, its next snapshot would undo all later changes.
-   */
+  /** Skips damaged records. Otherwise a master's next snapshot would undo all later changes. */
   skipDamage(): void {
     while (this.isOn && !this.#readAll()) {
       const text = 'The metadata journal is damaged: the changes of one record are lost';

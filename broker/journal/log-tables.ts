@@ -45,9 +45,7 @@ interface LogTablesParts extends ReaderParts {
 
 export class LogTables {
   readonly #parts: LogTablesParts;
-  /**
-   * The table added last comes first. It may change the tables that it builds on, so it writes first.
-   */
+  /** Newest table first: a table may change the tables that it builds on, so it writes first. */
   readonly #answers: Answers[] = [];
   readonly #readers: TableReader[] = [];
 

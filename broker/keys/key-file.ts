@@ -17,9 +17,7 @@ const LOST_LINE = new RegExp(`^lost (${KEY_ID})$`);
 const EXPECTED = `expected ${KEY_BYTES} bytes in base64, as from \`gantry keygen\`, or "${NO_KEY}"`;
 
 export class KeyFile {
-  /**
-   * Empty if there is no key file. While nothing is encrypted, that acts like a file with only `none`.
-   */
+  /** Empty if there is no key file. Until something is encrypted, that is the same as `none`. */
   readonly path: string;
   /** In the order of the file. */
   ids: readonly string[] = [NO_KEY];

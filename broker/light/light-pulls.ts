@@ -81,6 +81,7 @@ export class LightPulls {
     };
   }
 
+  /** `name` is the name of the light queue. */
   pull(request: PullRequest, name: string): Promise<PullResponse> | typeof NO_ANSWER {
     const { clock, lostOffsets, quotas } = this.#parts;
     const { command, connection, header } = request;

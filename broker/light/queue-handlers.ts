@@ -18,6 +18,7 @@ import { findEarliestTime, findOffsetByTime } from './tiered.ts';
 
 type Table = typeof brokerRequests;
 type BrokerHandlers = Partial<Handlers<Table>>;
+/** `name` is the name of the light queue. */
 type LightHandlers = {
   readonly [N in keyof Table]?: (
     request: Request<Table, N>,

@@ -1,6 +1,4 @@
-/**
- * Checks the light queues that a client's message names. The store assigns the offsets in those queues.
- */
+/** Checks the light queues that a client's message names. The store assigns the offsets. */
 import {
   DELAY_PROPERTIES,
   Failure,

@@ -50,7 +50,8 @@ export class DiskShares {
   }
 
   /**
-   * Decides which tenants are slowed. Call it after each count. Only a whole count shows real growth.
+   * Decides which tenants are slowed. Call it after each count. A count that is not `isWhole` may have
+   * found old records, so its increase is ignored.
    */
   checkJournals(isWhole: boolean): void {
     const { accounts } = this.#parts;
@@ -103,9 +104,7 @@ export class DiskShares {
     if (payer !== undefined) this.#parts.accounts.diskOf(payer).added += size;
   }
 
-  /**
-   * Whether the broker must postpone its own retries for this group, as its tenant uses too much disk.
-   */
+  /** Whether the group's tenant uses so much disk that the broker must postpone its retries. */
   holdsRetries(group: string): boolean {
     return this.#isFarAbove(this.#parts.accounts.findOwner(group));
   }

@@ -14,9 +14,7 @@ import type { Prefixes } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { type Bytes, bytesOf, type PayerParts, Payers, type Sums } from './payers.ts';
 
-/**
- * Most old bytes that one count reads, so that it reaches new records and leaves the disk to clients.
- */
+/** A count reads at most this much old log, to leave time for new records and for clients. */
 const OLD_BYTES_MAX = 64 * 1024 * 1024;
 const CRC_BYTES = 4;
 const VERSION = 2;
@@ -49,9 +47,7 @@ interface Saved {
   readonly prefixes: Prefixes;
   readonly version: number;
   readonly files: readonly [start: number, isComplete: boolean, [number, [string, Bytes][]][]][];
-  /**
-   * Identifies a record after the complete files, to detect that another program has changed the log.
-   */
+  /** A record after the complete files. It shows whether another program has changed the log. */
   readonly proof: readonly [offset: number, crc: number];
 }
 
@@ -97,9 +93,7 @@ export class LogBytes {
     return leftBytes === OLD_BYTES_MAX;
   }
 
-  /**
-   * Adds the sums to `totals`. Drops periods older than the retention time, even if their file stays.
-   */
+  /** Adds the sums to `totals`. Drops expired periods, even if their log file still exists. */
   *sumInto(totals: Sums): Counting {
     const { cutoffMs } = this.#parts.store.retention;
     for (const file of this.#files.values()) {

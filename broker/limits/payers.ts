@@ -12,9 +12,7 @@ import type { Accounts } from './accounts.ts';
 import { divideRecord } from './journal-payers.ts';
 import { copyBytesOf, WAITING_TOPICS } from './waiting-messages.ts';
 
-/**
- * Only in these topics can the property for the real topic be trusted. Elsewhere a client can set it.
- */
+/** Topics whose records name their real topic. In other topics, a client can forge that property. */
 const FOR_OTHER_TOPICS = new Set([...WAITING_TOPICS, TRANSACTION_EXPIRED_TOPIC]);
 
 /** Estimates: the entries of a message in its queue and in the index, and the files of a new queue. */

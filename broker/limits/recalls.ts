@@ -1,7 +1,4 @@
-/**
- * Decides whether a recall frees a timer. It does not if the message is missing or was already
- * recalled.
- */
+/** Decides whether a recall frees a timer. A repeated recall, or one of no message, does not. */
 import { PROPERTY, parseProperties, recallKey, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { SearchStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';

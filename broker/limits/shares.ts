@@ -86,9 +86,7 @@ export function withAccounts(
   };
 }
 
-/**
- * Guesses the key of the next large frame, to verify it as it arrives. A wrong guess only costs time.
- */
+/** Guesses the next large frame's key, to verify it as it arrives. A wrong guess only costs time. */
 function expectKey(connection: ServerConnection, signer: KnownUser): void {
   if (connection.account?.isLimited !== true) return;
   const keys = signingKeysOf(signer);

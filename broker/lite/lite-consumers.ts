@@ -149,9 +149,7 @@ export class LiteConsumers {
     attemptAll(this.held.all());
   }
 
-  /**
-   * Call it after a group's offset in the queue was set. False if the group is not bound to the parent.
-   */
+  /** Call it after a group's offset was set. Returns false if the group has another parent topic. */
   restart(name: string, groupName: string): boolean {
     const [parent, liteTopic = ''] = splitLiteQueue(name) ?? [];
     const bound = groupAttribute(this.parts.groups.peek(groupName), 'lite.bind.topic');

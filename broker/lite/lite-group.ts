@@ -23,9 +23,7 @@ export class Subscriber {
   /** The lite topics that may have unread messages, the oldest first. */
   readonly ready = new Set<number>();
   readonly pops = new Set<WaitingPop>();
-  /**
-   * An iterator over `ready`. It is reused, because a new one would step over all deleted items again.
-   */
+  /** A reused iterator over `ready`. A new iterator would step over all deleted items again. */
   #next: Iterator<number> | undefined;
 
   takeReady(): number | undefined {
@@ -39,10 +37,7 @@ export class Subscriber {
 export class LiteClient extends Subscriber {
   readonly id: string;
   connection: ServerConnection;
-  /**
-   * Lite topics that another client has taken over. They stay here until this client stops listing
-   * them.
-   */
+  /** Lite topics that another client has taken over, until this client stops listing them. */
   readonly evicted = new Set<string>();
   /** Whether the client has named all its lite topics since this broker became the master. */
   isComplete = false;

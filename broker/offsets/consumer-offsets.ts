@@ -53,9 +53,7 @@ export class ConsumerOffsets {
   readonly #pulled = new Map<string, Queues>();
   /** The topics in `#pulled` by group. */
   readonly #pulledTopics = new Map<string, Set<string>>();
-  /**
-   * Offsets that an administrator has reset, until the group's next pull of the queue learns of them.
-   */
+  /** Offsets that an administrator has reset, until the group's next pull learns of them. */
   readonly #resets = new Map<string, Queues>();
   /** For the pulls of groups with a canary: see `canary/canary-pulls.ts`. */
   readonly #versions = new Map<string, VersionOffsets>();
@@ -188,9 +186,7 @@ export class ConsumerOffsets {
     return this.#versions.size === 0 ? undefined : this.#versions.get(keyOf(topic, group));
   }
 
-  /**
-   * Starts separate offsets for stable and canary at the committed offsets, of which there must be one.
-   */
+  /** Starts the stable and canary offsets at the committed offsets. At least one must exist. */
   beginVersions(topic: string, group: string, messages: string): VersionOffsets {
     const versions = { messages, at: 0, stable: new Map(), canary: new Map() };
     this.#setVersions(keyOf(topic, group), versions);

@@ -132,9 +132,7 @@ export class Lags {
     return true;
   }
 
-  /**
-   * Measures the next readers. After a load their store times are cached, or its error is thrown here.
-   */
+  /** Measures the next readers. After a load, store times are cached, or its error is thrown here. */
   #measureAll(measurement: Measurement): void {
     const { clock, store } = this.#parts;
     const { load, next } = measurement;

@@ -61,10 +61,7 @@ export function lossAfter(
   };
 }
 
-/**
- * Only sites have generations. A large epoch alone proves nothing, as DLedger terms come from the
- * clock.
- */
+/** Returns generation 0 without sites, even if the epoch is large, as DLedger's terms are. */
 function findGeneration(before: LossEntry, { epochs, state, switchedGeneration }: Takeover) {
   if (state.saved.siteName === undefined) return { generation: 0, isPromotion: false };
   const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));

@@ -241,10 +241,7 @@ export class LostOffsets {
     this.stop();
   }
 
-  /**
-   * Undefined for tools and system topics, because a tool may read at any offset that a person asks
-   * for.
-   */
+  /** Undefined for system topics, and for tools, which read at any offset that a person asks for. */
   #findChecks({ group, topic }: GroupQueue): Checks | undefined {
     if (this.#checks === undefined) return undefined;
     return group === TOOLS_GROUP || isSystemTopic(topic) ? undefined : this.#checks;

@@ -58,7 +58,8 @@ export interface Lookups {
   readonly end?: number;
   readonly byTime?: number;
   /**
-   * Set if the reader asked for the queue's start, as before each `seek`. Any offset is then allowed.
+   * Set if the reader asked for the queue's start, as RocketMQ's client does before each `seek`. The
+   * reader may then continue at any offset.
    */
   readonly maySeek?: true;
 }

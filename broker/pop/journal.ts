@@ -113,9 +113,7 @@ export class Journal {
     return record.from > this.#from ? this.#forgetBefore(record.from) : 2 * items;
   }
 
-  /**
-   * After a complete rewrite, removes what the rewrite did not list, because the master has dropped it.
-   */
+  /** Removes the state that a complete rewrite did not list, because the master has dropped it. */
   *#forgetBefore(from: number): Slices {
     const state = this.#state;
     yield* visitInSlices(state.checkpoints(), (checkpoint) => {

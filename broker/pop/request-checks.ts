@@ -125,9 +125,7 @@ export function requireFilter(
   );
 }
 
-/**
- * Why the pop is not supported. It cannot follow a static topic's queue over several physical queues.
- */
+/** Why the pop is not supported. For example, a pop cannot follow a static topic's moved queue. */
 function whyUnsupported(
   topic: Topic,
   { consumerGroup: group, order, queueId }: Addressed,

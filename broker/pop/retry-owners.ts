@@ -56,9 +56,7 @@ export class RetryOwners {
     return groups.peek(pulling) !== undefined || offsets.isReading(retries, pulling);
   }
 
-  /**
-   * The topic for new retries. A group switches to the second format once another group needs the name.
-   */
+  /** The topic for new retries. It has the second format if another group needs the first name. */
   targetOf(topic: string, group: string): string {
     const { config } = this.#parts;
     if (config.enableRetryTopicV2 || config.authorizationEnabled || isRetryTopic(topic)) {

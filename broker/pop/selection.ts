@@ -95,6 +95,7 @@ export class Selection {
   againMs: number = Number.POSITIVE_INFINITY;
   /** Set if a queue is loading messages that may belong in this selection. */
   loading: Loading | undefined;
+  /** Set if the group has a canary. */
   readonly assignment: Assignment | undefined;
   readonly #parts: PopParts;
   readonly #polls: Selecting['polls'];
@@ -171,9 +172,7 @@ export class Selection {
     }
   }
 
-  /**
-   * The topic and its retry topics. Even an ordered group may have retries from earlier unordered pops.
-   */
+  /** The topic and its retry topics. An ordered group may have retries from earlier unordered pops. */
   #topics(): Topic[] {
     const { config, retryOwners, topics } = this.#parts;
     const { group, topic } = this.#options;
@@ -192,9 +191,7 @@ export class Selection {
     return all;
   }
 
-  /**
-   * Retries have already passed the consumer's filter. This filter only skips those of a pulling group.
-   */
+  /** Skips only a pulling group's retries. POP's retries have already passed the consumer's filter. */
   #filterOfRetries({ name }: Topic): Filter {
     const { retryOwners, store } = this.#parts;
     if (!retryOwners.isPulled(name)) return NO_FILTER;
@@ -293,9 +290,7 @@ export class Selection {
     return this.#options.bytesMax?.() ?? Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * A repeated pop takes no more from a queue than the first time, to leave room for its other queues.
-   */
+  /** A repeated pop takes no more from a queue than before, to leave room for its other queues. */
   #repeatedCount({ lock }: GroupQueue): number {
     return lock !== undefined && isSameAttempt(lock, this.#options.attemptId)
       ? lock.o.length

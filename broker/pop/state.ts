@@ -154,6 +154,7 @@ export class PopState {
     return this.#queues.get(`${topic}@${group}`);
   }
 
+  /** Created if missing. */
   queue(topic: string, group: string, queueId: number): GroupQueue {
     const key = `${topic}@${group}`;
     const queues = this.#queues.get(key) ?? new Map<number, GroupQueue>();

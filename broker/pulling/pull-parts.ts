@@ -49,6 +49,7 @@ export interface PullParameters extends Asked {
   readonly startMs: number;
   /** 0 if the pull must not wait. */
   readonly deadlineMs: number;
+  /** Set if the group has a canary. */
   readonly canary?: CanaryPull;
   /** Changes the outcome, as for a logical queue of a static topic. */
   readonly translate?: (outcome: Outcome) => Outcome;

@@ -17,9 +17,7 @@ const KEPT_MS = 600_000;
 const STOP_MS = 200;
 const MASTER_ID = 0;
 
-/**
- * `near`: this is the slave in the reader's zone. `stray`: another slave, which redirects the reader.
- */
+/** `near`: the slave in the reader's zone. `stray`: any other slave, which redirects the reader. */
 export type Visit = 'ordinary' | 'near' | 'stray';
 
 interface ReplicationPort {
@@ -43,9 +41,7 @@ export class ZoneReads {
     this.#replication = replication;
   }
 
-  /**
-   * Classifies a pull. A `stray` is not refused: a Java client asks the same slave until it succeeds.
-   */
+  /** A `stray` pull is not refused, because a Java client asks the same slave until it succeeds. */
   visitFrom(zone: string): Visit {
     const { config, ownId, role } = this.#replication;
     if (role.isMaster) return 'ordinary';
@@ -84,9 +80,7 @@ export class ZoneReads {
     return undefined;
   }
 
-  /**
-   * Sends readers back to the master. A Java client would call a stopped slave until its routes update.
-   */
+  /** Sends readers back to the master. Java clients would call a stopped slave until a new route. */
   stop(clock: Clock): Promise<void> | undefined {
     this.#isStopping = true;
     return clock.monotonicMs() < this.#newestEndMs + LEASE_MS ? sleep(clock, STOP_MS) : undefined;

@@ -129,9 +129,7 @@ export class Client {
     void this.register();
   }
 
-  /**
-   * Sends a heartbeat to the brokers of the client's topics. Failures are left to the next heartbeat.
-   */
+  /** Sends a heartbeat to the brokers of the client's topics. The next one makes up for a failure. */
   register(): Promise<void> {
     return this.#register().catch((error: unknown) => {
       this.#findingBrokers = undefined;

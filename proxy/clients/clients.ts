@@ -158,9 +158,7 @@ export class Clients {
     this.#charges.delete(client);
   }
 
-  /**
-   * Finds a client of the same user to answer a check. The broker has verified only that user's rights.
-   */
+  /** Only a client of the same user may get the check, as the broker verified that user's rights. */
   #findChecker(topic: string, asked: Client): Call | undefined {
     for (const { telemetry, transactionTopics, userName } of this.all) {
       const isFitting = userName === asked.userName && transactionTopics.has(topic);

@@ -144,9 +144,7 @@ function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number):
   };
 }
 
-/**
- * Uses the client's own connections, so that a broker can tell the client when it loses a lite topic.
- */
+/** Uses the client's own connections, so that a broker can report a lost lite topic to it. */
 async function forward(
   cluster: Cluster,
   sender: Pick<Client, 'remoting'>,

@@ -202,9 +202,7 @@ export class Cluster {
   }
 }
 
-/**
- * A short timeout if there are several brokers, so that a frozen one does not use up a client's call.
- */
+/** Short if there are several brokers, so that a frozen one does not use up a client's deadline. */
 function timeoutFor({ length }: readonly unknown[]): number | undefined {
   return length > 1 ? 1200 : undefined;
 }

@@ -17,9 +17,7 @@ const RETRY_MS = 10;
 export class LargeTopics {
   readonly #toBrokers: SharedLimits;
   readonly #names = new Set<string>();
-  /**
-   * How many fetched answers wait for memory, indexed by the number of leading zero bits of their size.
-   */
+  /** Counts of the fetched answers that wait for memory, indexed by `Math.clz32` of their size. */
   readonly #waitingSizes = new Uint32Array(33);
   readonly #waitingTopics = new Map<string, number>();
   #waitingBytes = 0;
@@ -50,9 +48,7 @@ export class LargeTopics {
     else if (length > 0 && length <= LARGE_BYTES) this.#names.delete(topic);
   }
 
-  /**
-   * Throws a `Failure` if there is no memory for a large answer. `hasRoomFor` checks the output side.
-   */
+  /** Throws a `Failure` if a large answer would not fit. `hasRoomFor` checks the client's side. */
   requireRoom(topic: string, hasRoomFor: (bytes: number) => boolean): void {
     if (!this.#names.has(topic)) return;
     if (hasRoomFor(TYPICAL_BYTES) && !this.#toBrokers.budget.hasQueue) return;

@@ -37,8 +37,8 @@ export function routeHandlers({
       const topic = await cluster.topics.fresh(name);
       const { type } = topic;
       const takesAll = type === 'MIXED' || !config.enableTopicMessageTypeCheck;
-      // List only the types that fit the topic, because older libraries fail on a type they do not
-      // know.
+      // A topic that takes all types lists only the old ones, because older libraries fail on a type
+      // that they do not know.
       const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
         .filter(
           ([known, number]) => known === type || (takesAll && number <= MESSAGE_TYPE.TRANSACTION),

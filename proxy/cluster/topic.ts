@@ -42,6 +42,7 @@ export class Topic {
   readonly type: string;
   /** Sorted by broker name. */
   readonly brokers: readonly QueueData[];
+  /** Undefined unless it is a static topic. */
   readonly logical: LogicalQueues | undefined;
   /** Set while the name servers do not know the topic. */
   missingSinceMs: number | undefined;
@@ -92,9 +93,7 @@ export class Topic {
     return queueId >= 0 && queueId < count ? brokerName : undefined;
   }
 
-  /**
-   * Chooses a writable queue round-robin. Queues of failed brokers are used only if there is no other.
-   */
+  /** Chooses a writable queue round-robin. A failed broker is used only if there is no other. */
   nextQueue(brokers: { hasFailed(brokerName: string): boolean }): Queue | undefined {
     const queues = this.#queues;
     for (let skipped = 0; ; skipped++) {

@@ -79,9 +79,7 @@ export class Exchange implements Call {
     else this.#http.answer(status, JSON_HEADERS, `${JSON.stringify(body)}\n`);
   }
 
-  /**
-   * If messages were already sent, the response ends normally, and the client does not see the error.
-   */
+  /** If messages were already sent, the client does not see the error. */
   fail(error: HttpError): void {
     if (!this.isOpen) return;
     this.outcome = error;

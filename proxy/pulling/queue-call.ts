@@ -64,9 +64,7 @@ export class QueueCall {
     }
   }
 
-  /**
-   * Retries after a failover or a move of a static topic's queue. Calls `requestOf` for each attempt.
-   */
+  /** Retries after a failover or a move of a static topic's queue, with a new request each time. */
   async ask<Q, A>(row: TypedRow<Q, A>, requestOf: () => TypedRequest<Q>): Promise<Reply<A>> {
     const { clock, cluster } = this.#parts;
     const context = this.#context;

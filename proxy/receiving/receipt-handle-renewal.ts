@@ -165,9 +165,7 @@ export class ReceiptHandleRenewal {
     return request;
   }
 
-  /**
-   * Refuses an expired handle, except for an ordered message: another proxy may have renewed that one.
-   */
+  /** Refuses an expired handle, unless it is ordered: another proxy may have renewed that handle. */
   #requireUnexpired(receipt: ReceiptHandle): ReceiptHandle {
     const lateMs = this.#clock.wallMs() - visibleMs(receipt);
     if (lateMs < 0 || receipt.handle.reviveQueueId === ORDERED_REVIVE_QUEUE) return receipt;

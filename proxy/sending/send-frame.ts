@@ -34,9 +34,7 @@ const COPIED_BYTES_MAX = 65_536;
 
 const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
 
-/**
- * The default topic (`c`) is one that does not exist, so that a send never recreates a deleted topic.
- */
+/** The default topic (`c`) does not exist, so that a send never recreates a deleted topic. */
 const FIXED_FIELDS = { a: 'PROXY', c: '?', d: '1', h: '0' };
 const START = new Piece(
   encodeCommand({

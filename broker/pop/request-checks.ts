@@ -125,7 +125,7 @@ export function requireFilter(
   );
 }
 
-/** Why the pop is not supported. For example, a pop cannot follow a static topic's moved queue. */
+/** Pops read physical queues. So they cannot select one logical queue, which may have several. */
 function whyUnsupported(
   topic: Topic,
   { consumerGroup: group, order, queueId }: Addressed,

@@ -1,7 +1,8 @@
 /**
- * A name server may take the former IP address of another one while DNS still has the old record. Two
- * names then lead to one name server, and the moved name server learns nothing of this broker. So
- * these names are looked up again, one at a time, and a connection to a former address is closed.
+ * A name server may get the former IP address of another name server while DNS still has the old
+ * record. Two host names then lead to one name server, and the moved name server never hears of this
+ * broker. So this file resolves both names again, one at a time, and closes a connection to a former
+ * address.
  */
 import type { RemotingClient } from '../../remoting/mod.ts';
 import { formatAddress, NetworkError, type Runtime } from '../../runtime/mod.ts';
@@ -36,7 +37,7 @@ export class FormerHosts {
         const hasMoved = hosts?.every((host) => formatAddress({ ...address, host }) !== remote);
         if (hasMoved !== true) continue;
         this.#client.disconnect(address);
-        // The name server drops this broker if the last registration came by the closed connection.
+        // Register again: a name server drops a broker when the broker's connection closes.
         for (const link of links) link.refresh();
       }
     }

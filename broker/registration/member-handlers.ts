@@ -1,6 +1,6 @@
 /**
- * NOTIFY_MIN_BROKER_ID_CHANGE: a name server says that a broker of this group has come or gone. The
- * master may be another one now: the answer to a registration names it.
+ * NOTIFY_MIN_BROKER_ID_CHANGE: a name server reports that a broker of this group has come or gone. The
+ * master may have changed, so this broker registers again. The answer names the master.
  */
 import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';

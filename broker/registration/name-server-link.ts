@@ -1,10 +1,10 @@
 /**
- * Keeps one name server informed. It first gets all topics. After that it gets changed topics at once,
- * and a part of the table every period. After a broken connection or a failed attempt, it gets all
- * topics again.
+ * Registers this broker with one name server. The first registration has all topics. After that, the
+ * link sends changed topics at once, and a part of the topic table every period. After a broken
+ * connection or a failed attempt, the link sends all topics again.
  *
- * There is one attempt at a time; later changes are sent with the next one. Name servers do not know
- * each other, so each has its own link, and none waits for another.
+ * Only one attempt runs at a time; later changes go with the next attempt. Name servers do not know
+ * each other, so each has its own link, and no link waits for another.
  */
 import {
   type Address,
@@ -20,8 +20,8 @@ import {
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 10_000;
 /**
- * The longest pause while a name server cannot be reached. Once it is back it serves routes, and these
- * routes lack this broker until the next attempt.
+ * Maximum delay between attempts to reach a name server. It is short, because a restarted name server
+ * serves routes without this broker until the next attempt.
  */
 const RECONNECT_MS_MAX = 1000;
 
@@ -41,7 +41,7 @@ export interface LinkParts {
   readonly register: Register;
   readonly periodMs: number;
   readonly onRegistered: () => void;
-  /** While it is true, nothing is registered. Call `refresh` afterwards. */
+  /** Nothing is registered while this returns true. Call `refresh` when it turns false. */
   readonly isHeld?: (() => boolean) | undefined;
 }
 
@@ -65,7 +65,6 @@ export class NameServerLink {
     this.#attempt();
   }
 
-  /** Called when topics are new or changed. */
   changed(topics: Iterable<string>): void {
     const pending = (this.#pending ??= new Set<string>());
     if (pending !== 'all') for (const topic of topics) pending.add(topic);
@@ -82,7 +81,6 @@ export class NameServerLink {
     if (this.#failures === 0) this.#attempt();
   }
 
-  /** Starts no more attempts. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();

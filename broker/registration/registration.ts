@@ -1,9 +1,9 @@
 /**
- * Registers this broker and its topics with every name server, and unregisters it when it stops.
+ * Registers this broker and its topics with every name server, and unregisters when the broker stops.
  *
- * A large table is sent in parts, because a name server reads each request at once and frames have
- * a size limit. All parts but the last are sent with an older version: if a name server already
- * knows the version, it accepts only topics that it lacks.
+ * A large topic table is sent in parts, because a name server processes each request in one step and
+ * frames have a size limit. All parts but the last carry an older version: if a name server already
+ * knows the version of a request, it accepts only the topics that it lacks.
  */
 import {
   type Registration as Announced,
@@ -45,7 +45,7 @@ const UNREGISTER_TIMEOUT_MS = 1000;
 const MEMBERS_TIMEOUT_MS = 1000;
 /** Maximum number of topics in a request, about a mebibyte. */
 const TOPICS_A_REQUEST = 5000;
-/** Deleted topics beyond these limits stay in the routes of a name server that does not answer. */
+/** Limits on reporting deleted topics to a name server. Topics beyond them stay in its routes. */
 const DELETED_MAX = { aRequest: 100, waiting: 10_000 };
 const READ_WRITE = PERMISSION.read | PERMISSION.write;
 
@@ -66,15 +66,15 @@ export interface RegistrationParts {
   readonly config: BrokerConfig;
   readonly nameServers: NameServerList;
   readonly topics: Topics;
-  /** The broker's id in its group. */
   readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
-  /**
-   * Port to replication: gets the master that a name server reports. Only slaves get such reports.
-   */
+  /** Tells replication which master a name server has reported. Only slaves get these reports. */
   readonly onMaster?: (master: MasterAddresses) => void;
-  /** While it is true, the broker stays out of the routes. Call `refresh` afterwards. */
+  /** The broker stays out of the routes while this returns true. Call `refresh` afterwards. */
   readonly isHeld?: () => boolean;
-  /** Name servers know no tenants, so the broker takes their deleted topics out of the routes. */
+  /**
+   * Whether a tenant owns the topic. Name servers know no tenants, so the broker must remove a tenant's
+   * deleted topics from the routes.
+   */
   readonly hasTenant?: (topic: string) => boolean;
   readonly siteFields?: () => SiteFields | undefined;
   /** The address at which clients reach this broker. */
@@ -90,7 +90,7 @@ export class Registration {
   readonly #links = new Map<string, NameServerLink>();
   /** This broker's identity at each name server that may know it by its own address. */
   readonly #knownAs = new Map<string, Identity>();
-  /** The deleted topics that a name server has not been told. */
+  /** For each name server, the deleted topics that must still be reported to it. */
   readonly #deleted = new WeakMap<Address, Set<string>>();
   #watch: Timer | undefined;
   #heartbeats: Timer | undefined;
@@ -160,7 +160,7 @@ export class Registration {
     return known.length === 0 ? undefined : new Map(known.flatMap(({ value }) => value));
   }
 
-  /** Call it when `namesrvAddr` has changed. */
+  /** Call this when `namesrvAddr` has changed. */
   followNameServers(): void {
     this.#parts.nameServers.follow((addresses) => this.#follow(addresses));
   }
@@ -204,7 +204,7 @@ export class Registration {
     for (const [address, link] of this.#links) {
       if (link.isRegistered && !connected.includes(address)) link.refresh();
     }
-    // A slave that starts just before its master would wait a whole period for it.
+    // Ask again, or a slave that starts just before its master would wait a whole period.
     const lacksMaster = !this.#parts.role.isMaster && !this.#hasHeardOfMaster;
     if (lacksMaster && this.isListed) this.askForMaster();
     if (this.#servesZone || count % CHECKS_A_HEARTBEAT === 0) this.#beat();
@@ -223,12 +223,16 @@ export class Registration {
       },
     );
     const members = brokerMemberGroupAnswer.decode(body).brokerMemberGroup?.brokerAddrs;
-    // Frequent requests reconnect at once, so the watch may miss that the name server has dropped us.
+    // Register again if the name server has dropped this broker. The periodic check can miss that,
+    // because frequent requests reconnect at once.
     if (isRegistered && members?.has(brokerId) !== true) link.refresh();
     return [...(members ?? [])];
   }
 
-  /** Consumers leave a dead slave only when their routes lack it, so name servers must notice soon. */
+  /**
+   * Whether this slave serves consumers of its zone. They leave a dead slave only when their routes
+   * lack it, so name servers must notice its death soon.
+   */
   get #servesZone(): boolean {
     return this.#parts.config.brokerZones !== '' && !this.#parts.role.isMaster;
   }
@@ -269,7 +273,7 @@ export class Registration {
     this.#client.disconnect(address);
   }
 
-  /** All topics, if name servers may take a part of the table for all of it. */
+  /** Returns all topics if name servers may mistake a partial table for the whole table. */
   #findWholeTable(): Topic[] | undefined {
     const { config, topics } = this.#parts;
     return config.enableSingleTopicRegister ? [...topics.all()] : undefined;
@@ -311,7 +315,7 @@ export class Registration {
     deletedTopics?: string,
   ): Promise<void> {
     const { address, config } = this.#parts;
-    // Attempts to reach an absent name server are frequent, so they encode no topics.
+    // Connect before encoding the topics, because attempts to reach a dead name server are frequent.
     await this.#client.connect(nameServer);
     const [sent, body] = await this.#encode(topics, version);
     const identity = this.#identity();
@@ -355,7 +359,7 @@ export class Registration {
     return isElectedMeanwhile ? this.#encode(topics, version) : [sent, body];
   }
 
-  /** Name servers use a slave's topics only if the slave may act as master, or is at a standby. */
+  /** Name servers use a slave's topics only if it may act as master or is at a standby site. */
   get #decidesRoutes(): boolean {
     const { config, role, siteFields } = this.#parts;
     const isOfStandby = siteFields?.()?.primaryAddr !== undefined;
@@ -370,9 +374,9 @@ export class Registration {
   }
 
   /**
-   * A slave that becomes the master may register under the address of the group. Its own address is
-   * unregistered after that; if it went first, the group could vanish from routes for a moment. The
-   * address of the group is never unregistered here, because the next master uses it.
+   * Unregisters the broker's own address after the broker has become master and registered under the
+   * group address. In the opposite order, the group could vanish from routes for a moment. The group
+   * address is never unregistered here, because the next master uses it.
    */
   async #leaveOwnAddress(nameServer: Address): Promise<void> {
     const key = formatAddress(nameServer);
@@ -414,7 +418,7 @@ export class Registration {
     };
   }
 
-  /** Marks the ordered topics. Their list is kept by name servers and maintained by operators. */
+  /** Marks topics as ordered. Administrators maintain the list of these topics on the name servers. */
   #markOrdered(names: Iterable<string>): void {
     const { topics } = this.#parts;
     const ordered = [...names].flatMap((name) => topics.find(name)?.config ?? []);

@@ -1,6 +1,6 @@
 /**
- * Copies from the master what its log no longer has of compacted topics. A replica with an empty log
- * does this before it connects. So it has all keys before it can be in sync, or be elected.
+ * Copies those messages of compacted topics that have left the master's log. A replica with an empty
+ * log does this before it connects, so it has all keys before it can be in sync or be elected.
  */
 import { compactedOffer } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
@@ -14,7 +14,7 @@ const { COPY_COMPACTED: row } = brokerRequests;
 
 type Header = { readonly topic?: string; readonly queueId?: number; readonly offset?: number };
 
-/** Makes one request, and decides how long that may take. */
+/** Sends one request through `ask`, and chooses the timeout for it. */
 export type FetchCompacted = (
   ask: (header: Header, timeoutMs: number) => Promise<Buffer>,
   header: Header,
@@ -26,7 +26,7 @@ interface Source extends Pick<PolledMaster, 'client' | 'isFollowed'> {
   readonly fetch?: FetchCompacted | undefined;
 }
 
-/** Rejects with a `NetworkError` if an empty replica must try again. Other replicas follow anyway. */
+/** If the copy fails, an empty replica gets a `NetworkError` and must retry. Other replicas go on. */
 export async function copyCompacted(master: Source, store: ReplicaStore, log: Log) {
   const transfer = store.compactedTransfer;
   const isEmpty = store.appendedEnd === 0;

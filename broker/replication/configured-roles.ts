@@ -1,7 +1,7 @@
 /**
- * In place of elections, `brokerRole` says which broker is the master, and name servers say where it
- * is. With SYNC_MASTER, a sender is answered when `inSyncReplicas` brokers have its message. Consumers
- * do not wait for slaves, so a failover by hand can remove messages that they have read
+ * Roles without elections: `brokerRole` says which broker is the master, and name servers give its
+ * address. A SYNC_MASTER answers a sender when `inSyncReplicas` brokers have the message. Consumers do
+ * not wait for slaves, so a manual failover can remove messages that consumers have already read
  * (`../offsets/lost-offsets.ts`).
  */
 import { Failure } from '../../protocol/mod.ts';
@@ -16,7 +16,7 @@ const SAVE_MS = 1000;
 export interface FollowedMaster {
   /** Where the master serves clients. */
   readonly address: Address;
-  /** Undefined for RocketMQ and older versions of Gantry. */
+  /** Start time of the master's process. RocketMQ and older versions of Gantry do not report it. */
   readonly startMs: number | undefined;
 }
 
@@ -30,7 +30,7 @@ export class ConfiguredRoles implements Elections {
     },
   };
   readonly isChosenForBackups = (): boolean => true;
-  /** Tells this process from earlier processes, whose log may have had another end. */
+  /** Start time. It distinguishes this process from earlier ones, whose log may have ended elsewhere. */
   readonly startMs: number;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
@@ -42,7 +42,7 @@ export class ConfiguredRoles implements Elections {
     const { config, core, follower, runtime, state } = replication;
     this.#replication = replication;
     this.startMs = runtime.clock.wallMs();
-    // The settings are the result of the only election.
+    // Configured roles count as a single election, in epoch 0.
     core.epoch = 0;
     this.#noteStart();
     replication.atStop?.push(() => this.#saveAcknowledged());
@@ -83,12 +83,12 @@ export class ConfiguredRoles implements Elections {
     return this.#quorum;
   }
 
-  /** The brokers that are in sync, including this master. */
+  /** Number of brokers that are in sync, including this master. */
   get inSyncCount(): number {
     return Math.min(this.#aliveCount, 1 + this.#replication.replicas.countInSync());
   }
 
-  /** On a slave: the master that it is connected to. That master's log begins with all of this log. */
+  /** The master that this slave is connected to. This slave's log is a prefix of that master's log. */
   get followed(): FollowedMaster | undefined {
     const { answer, link, master } = this.#replication.follower;
     return master && link && { address: master, startMs: answer.startMs };
@@ -105,21 +105,22 @@ export class ConfiguredRoles implements Elections {
   }
 
   /**
-   * A slave follows this master from now on, but `haMasterAddress` takes precedence for the log. An
-   * answer without a master changes nothing, because another name server may know one.
+   * Makes a slave follow the master that a name server names. If `haMasterAddress` is set, the log
+   * comes from that address. An answer without a master is ignored: another name server may know the
+   * master.
    */
   onRegistered({ masterAddr = '', haServerAddr = '' }: MasterAddresses): void {
     const { config, follower } = this.#replication;
     const [master, log] = [parseAddress(masterAddr), parseAddress(haServerAddr)];
     const isOther = master !== undefined && follower.follow(master);
     if (log !== undefined && config.haMasterAddress === '') follower.followLog(log);
-    // A connection that began without this address brings no metadata.
+    // Reconnect: a connection that began before the master's address was known brings no metadata.
     if (isOther && config.haMasterAddress !== '') follower.reconnect();
   }
 
   /**
-   * A connection to an earlier process of the master may seem open for a long time. And the new process
-   * may have the messages that the earlier process lacked.
+   * Reconnects if the master has restarted. A connection to its earlier process may seem open for a
+   * long time, and the new process may have messages that the earlier process lacked.
    */
   leaveOtherThan(startMs: number): void {
     const { follower } = this.#replication;
@@ -149,7 +150,10 @@ export class ConfiguredRoles implements Elections {
     this.#replication.lastLoss = loss && { ...loss, isNew };
   }
 
-  /** Counts only what a slave has. Records written without a slave must not prevent a failover. */
+  /**
+   * Saves the acknowledged offset, but only as far as a slave has the log. Records that were written
+   * without a slave must not prevent a failover.
+   */
   #saveAcknowledged(): void {
     const { acknowledgedEnd, replicas, state } = this.#replication;
     if (this.isSync) state.noteAcknowledged(Math.min(acknowledgedEnd, replicas.heldBy(1)));

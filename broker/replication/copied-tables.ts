@@ -1,11 +1,11 @@
 /**
- * Applies the lists of a master without a journal to this slave's tables. Entries are added and changed
- * at once. They are removed in a separate step, because the master's list alone does not prove a
- * deletion.
+ * Updates this slave's tables from the lists that a master without a journal sends. New and changed
+ * entries are applied at once. Entries are removed in a separate step, because the master's list alone
+ * does not prove a deletion.
  *
- * An entry counts as deleted if it came from a master or from the files, and is not in the newest list.
- * A new master may not have copied the last changes, and a master whose table has gone back to an older
- * version has lost some. In both cases nothing that this slave has so far counts as deleted.
+ * An entry counts as deleted if it came from a master or from the files, and the newest list lacks it.
+ * There are two exceptions: a new master may not have copied the last changes, and a master whose table
+ * has gone back to an older version has lost changes. Then no existing entry counts as deleted.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type {
@@ -25,7 +25,7 @@ import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
 /** About a millisecond of work. */
 const ENTRIES_PER_SLICE = 256;
-/** Each proof costs two requests. Further topics wait for the next list. */
+/** Maximum number of topic deletions to verify per list. Each check costs two requests. */
 const PROOFS_PER_LIST = 256;
 const RETRY_MS = 2000;
 const RETRY_MS_MAX = 600_000;
@@ -45,7 +45,7 @@ type Entries<V> = Iterable<readonly [string, V]>;
 interface MissingTopic {
   /** The topic's last messages may be anywhere before this log offset. */
   logEnd: number;
-  /** How often the master gave no proof, and when it is asked again. */
+  /** Number of checks that did not prove the deletion, and the time of the next check. */
   doubts: number;
   retryMs: number;
 }
@@ -58,7 +58,7 @@ export class CopiedTables {
   #listed: Partial<Record<ListName, Set<string>>> = {};
   #versions: Partial<Record<ListName, DataVersion>>;
   #missing = new Map<string, MissingTopic>();
-  /** The master's version of the groups that were copied last, and this table's changes until then. */
+  /** At the last copy of the groups: the master's table version, and the local table's changes. */
   #copiedGroups: readonly unknown[] = [];
 
   constructor(parts: CopyParts) {
@@ -74,7 +74,7 @@ export class CopiedTables {
     };
   }
 
-  /** Earlier lists show no deletions from now on. */
+  /** Forgets the earlier lists, so that they cannot cause deletions. */
   beginRound(): void {
     this.#listed = {};
   }
@@ -114,7 +114,7 @@ export class CopiedTables {
     this.#copiedGroups = [dataVersion, groups.changes.count];
   }
 
-  /** In one step, because they belong to one place in the journal of POP. */
+  /** Loads all offsets in one step, because they match one position in the POP journal. */
   *copyOffsets(table: ConsumerOffsetTable): Slices {
     this.#noteVersion('offsets', table.dataVersion);
     this.#tables.offsets.load(table);
@@ -128,7 +128,7 @@ export class CopiedTables {
     return this.#list('modes', entries, this.#tables.modes.setEntry);
   }
 
-  /** Removes what this round's lists lack. They were made between the log offsets `from` and `to`. */
+  /** Removes entries that this round's lists lack. The lists date from log offsets `from` to `to`. */
   async removeUnlisted(master: PolledMaster, from: number, to: number): Promise<void> {
     const { log, store } = this.#parts;
     await runFor(master, this.#removeEntries(to));
@@ -141,13 +141,13 @@ export class CopiedTables {
       requireFollowed(master);
       if (isDeleted) this.#removeTopic(topic, from);
       else missing.retryMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS * 2 ** missing.doubts++);
-      // The first time, the master may be in the middle of the deletion.
+      // Warn only at the second failed check: at the first, the master may still be deleting.
       if (isDeleted || missing.doubts !== 2) continue;
       log.warn('Keeps a topic that the master lacks but may not have deleted', { topic });
     }
   }
 
-  /** Topics are only noted as missing. */
+  /** Removes unlisted entries, except topics, which are only marked as missing. */
   *#removeEntries(logEnd: number): Slices {
     const { modes, offsets, topics } = this.#tables;
     const missing = new Map<string, MissingTopic>();
@@ -169,7 +169,7 @@ export class CopiedTables {
         if (name !== 'topics') this.#copied[name].delete(key);
       });
     }
-    // A topic that lived only between two lists has left queues without settings.
+    // A topic that was created and deleted between two lists has left queues without a topic entry.
     yield* visitInSlices(this.#parts.store.topicNames, (name) => {
       if (this.#listed.topics?.has(name) === false && !topics.entryOf(name)) removals.topics(name);
     });
@@ -177,10 +177,11 @@ export class CopiedTables {
   }
 
   /**
-   * The master may have lost its file of topics, or have been elected before it had copied the topic.
-   * So a deletion is proved only if the master has the topic's last message in its log, but shows that
-   * queue as empty. Gantry 0.1 shows every queue of an unknown topic as empty, but in these two cases
-   * it gives settings to such queues.
+   * Whether the master has really deleted the topic. The master may instead have lost its topics file,
+   * or have been elected before it copied the topic. So the proof is that the master's log has the
+   * topic's last message, but the master reports that message's queue as empty. Gantry 0.1 reports
+   * every queue of an unknown topic as empty, but in the two other cases it restores the topic's
+   * settings.
    */
   async #isDeleted({ address, client }: PolledMaster, topic: string): Promise<boolean> {
     const { store } = this.#parts;
@@ -193,7 +194,7 @@ export class CopiedTables {
     return lastRecord < 0 || isShared({ client, store }, address, lastRecord);
   }
 
-  /** Does nothing if the topic has messages from `logOffset` on: it may have been made again. */
+  /** Keeps the topic if it has messages at or after `logOffset`: it may have been created again. */
   #removeTopic(topic: string, logOffset: number): void {
     const { log, store } = this.#parts;
     if (logOffset > store.confirmOffset) return;
@@ -216,7 +217,7 @@ export class CopiedTables {
     this.#listed[name] = listed;
   }
 
-  /** The master lists the two halves of a group's entry separately. The master's version is kept. */
+  /** Sets one half of a group's entry (the master lists them separately). Keeps the table version. */
   #setOfGroup<H extends keyof GroupSettings>(name: string, half: H, value: GroupSettings[H]): void {
     const { groups } = this.#tables;
     const [entry, version] = [groups.entryOf(name), groups.version];

@@ -1,10 +1,10 @@
-/** What goes into the state machine in `core.ts`, and what comes out. */
+/** The inputs (events and facts) and outputs (effects) of the state machine in `core.ts`. */
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Address, Connection, ConnectionEvents } from '../../runtime/mod.ts';
 import type { FetchCompacted } from './compacted-copy.ts';
 import type { Quorum, Reports } from './quorum.ts';
 
-/** Where a master serves clients and, if that is known yet, where it sends its log from. */
+/** A master's address for clients and, if already known, the address of its replication port. */
 export interface Master {
   readonly address: Address;
   readonly log?: Address | undefined;
@@ -31,34 +31,37 @@ export interface Peer {
 
 type Watermark = 'appendedEnd' | 'confirmOffset' | 'flushedEnd' | 'writtenEnd';
 
-/** How things are at the moment of an event. */
+/** The state of the broker and its group at the moment of an event. */
 export interface Facts {
   readonly nowMs: number;
   readonly ownId: number;
   readonly quorum: Quorum;
   readonly peers: readonly Peer[];
   readonly isListed: boolean;
-  /** Whom this broker reaches: the electors, who would report an election, or at least its master. */
+  /** Whom this broker can reach. The electors are the controllers or the Raft voters. */
   readonly contact: 'electors' | 'master' | 'none';
-  /** `ends` has only the connected replicas. */
+  /** The replicas' progress. `ends` lists only the connected replicas. */
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };
-  /** Before this offset, senders or consumers rely on every broker that can be elected. */
+  /** Senders or consumers rely on every electable broker having the log up to this offset. */
   readonly promisedEnd: number;
   readonly log: Readonly<Record<Watermark, number> & { isFull: boolean }>;
 }
 
 export type Event = Readonly<
-  /** From the elections. `mayUseReserve`: lead even with a full disk. `standby`: its site may not write. */
+  /**
+   * An election was won. `mayUseReserve`: lead even with a full disk. `standby` is set if this broker's
+   * site may not write.
+   */
   | { kind: 'won'; epoch: number; mayUseReserve: boolean; standby?: { isWhole: boolean } }
-  /** Without `epoch`, the present epoch has lost its master. */
+  /** This broker is not elected. If `epoch` is missing, the current epoch has lost its master. */
   | { kind: 'lost'; epoch?: number; master?: Master | undefined }
   | { kind: 'quorumChanged' }
   | { kind: 'tick'; elapsedMs: number }
   /** All elections before `asOfMs` have been reported. */
   | { kind: 'upToDate'; asOfMs: number }
-  /** From a person, or from a stop. */
+  /** An administrator has asked for a hand-over, or the broker is stopping. */
   | { kind: 'handOver'; wanted: number | undefined }
-  /** The results of effects. `isWhole`: the store has its first files and its tables. */
+  /** From here on: results of effects. `isWhole`: the store has its first log files and its tables. */
   | { kind: 'epochSaved'; epoch: number; start: number; isWhole: boolean; acceptsLoss: boolean }
   | { kind: 'noneHasMore' }
   | { kind: 'epochRefused' }
@@ -67,23 +70,23 @@ export type Event = Readonly<
 >;
 
 export interface ElectionResult {
-  /** Why the successor is not the master. */
+  /** Why the successor did not become the master. */
   readonly failure?: string;
-  /** For this long, the successor may still be elected. */
+  /** Time during which the successor may still be elected. */
   readonly unsureMs?: number;
 }
 
-/** The work for the driver, to be done in order. */
+/** Actions that `replication.ts` must carry out, in order. */
 export type Effect = Readonly<
-  /** Stop acknowledging to the former master at once, and copy from this one. */
+  /** Stop acknowledging to the former master at once, and copy the log from `master`. */
   | { kind: 'copyFrom'; master: Master | undefined }
   | { kind: 'saveEpoch'; epoch: number; mayUseReserve: boolean }
   | { kind: 'becomeMaster' }
   | { kind: 'feedReplicas' }
   | { kind: 'standBy' }
-  /** Senders that still wait are refused. */
+  /** Become a slave, and refuse the senders that still wait. */
   | { kind: 'becomeSlave' }
-  /** Lead clients to the present master. `isFirst`: enter the routes. */
+  /** Direct clients to the current master. If `isFirst`, this broker also joins the routes. */
   | { kind: 'moveClients'; isFirst: boolean }
   | { kind: 'sendClientsAway' }
   | { kind: 'admitSends'; inSync: number }
@@ -91,11 +94,11 @@ export type Effect = Readonly<
   /** Step down, let others win for a while, and cut the log back to `cutAt`. */
   | { kind: 'resign'; cutAt: number | undefined }
   | { kind: 'refuseHandOver'; reason: string }
-  /** A hand-over begins. `why` is set if nobody has asked for the hand-over. */
+  /** Hold sends back, because a hand-over begins. `why` is set if nobody asked for the hand-over. */
   | { kind: 'holdSends'; successor: number; why: string | undefined }
   | { kind: 'wakeSoon' }
   | { kind: 'elect'; successor: number }
   | { kind: 'endHandOver'; successor: number; failure: string | undefined }
-  /** Fewer brokers are awaited, so senders may be answered. */
+  /** Check the waiting senders again, because they wait for fewer brokers than before. */
   | { kind: 'recheckWaiting' }
 >;

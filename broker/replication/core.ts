@@ -39,15 +39,18 @@ import type { Effect, ElectionResult, Event, Facts, Master, Peer } from './core-
 import { type Quorum, type Reports, reachedBy } from './quorum.ts';
 import { SyncStateSetPolicy, type WantedSet } from './sync-state-policy.ts';
 
-/** How long a successor may take to catch up. */
+/** Maximum time that the successor in a hand-over may take to catch up. */
 const CATCH_UP_MS_MAX = 3000;
-/** The pause between two hand-overs that nobody has asked for. */
+/** Minimum time between two automatic hand-overs. */
 const RETRY_MS = 10_000;
-/** Longer than a snapshot of large tables may take, for which replicas wait before they connect. */
+/**
+ * A master resigns after this long without a majority that copies its log. This exceeds the time for a
+ * snapshot of large tables, which replicas wait for before they connect.
+ */
 const ALONE_MS_MAX = 15_000;
-/** Longer than a broker may take to register with a name server that has returned. */
+/** A master hands over after this long outside the routes. Registering again takes less time. */
 const UNLISTED_MS_MAX = 15_000;
-/** After an election that accepts a loss, a broker waits this long for a replica to feed. */
+/** How long a broker waits for a replica to feed, if its election accepted a loss of records. */
 const UNFED_MS_MAX = 3000;
 const UNFIT = 'it lacks metadata, its disk is full, or too few brokers could copy its log lately';
 
@@ -58,18 +61,18 @@ type Settings = Pick<
 
 type SavedEpoch = Omit<Extract<Event, { kind: 'epochSaved' }>, 'kind'>;
 
-/** One epoch as the master. */
+/** The state of this broker during one epoch in which it is elected. */
 interface Office {
   readonly start: number;
   readonly isStandby: boolean;
-  /** While the broker only feeds: when it stops waiting for replicas that are not connected. */
+  /** Set while the broker only feeds replicas: the time when it stops waiting for absent replicas. */
   feedsUntilMs: number | undefined;
   readonly policy: SyncStateSetPolicy;
   caughtUp: WantedSet;
-  /** The brokers that a hand-over may yet elect, and from when on the result is certain. */
+  /** Brokers that a hand-over may still elect, each with the time at which the result is certain. */
   successors: readonly { readonly id: number; readonly knownFromMs: number }[];
   nextPreferenceMs: number;
-  /** How long each trouble has lasted. Ticks are added up, so a pause of the process does not count. */
+  /** How long each problem has lasted. It is a sum of ticks, so pauses of the process do not count. */
   readonly troubleMs: { stalled: number; unlisted: number; alone: number };
   /** The flushed end of the log at the last tick. */
   flushedEnd: number;
@@ -87,7 +90,7 @@ interface HandOver {
 export class ReplicaCore {
   /** The newest epoch in which this process has had a role; -1 before the first. */
   epoch = -1;
-  /** From the election on, also while a full disk keeps this broker from taking its role. */
+  /** True once this broker is elected, even while a full disk keeps it from taking its role. */
   isElected = false;
   /** Whether clients should use another broker: messages sent here would wait for ever, or be lost. */
   isCutOff = false;
@@ -127,20 +130,21 @@ export class ReplicaCore {
     }
   }
 
-  /** On a master: up to where the log may be confirmed, perhaps infinite. Allocates nothing. */
+  /** The log offset up to which a master may confirm; it may be infinite. Allocates nothing. */
   confirmLimit(quorum: Quorum, ownId: number, replicas: Reports): number {
     const { electable, next, voters, votes } = quorum;
     let limit = reachedBy(votes, voters, ownId, replicas);
     const office = this.#office;
     if (office === undefined) return votes > 0 ? 0 : limit;
-    // A log with a newer epoch could still win, and replace an older record that a majority has.
+    // Confirm nothing until a majority has a record of this epoch. Until then, a log with a newer epoch
+    // could win an election and replace older records.
     if (electable === 'majority') return limit > office.start ? limit : 0;
     if (votes > 0 && next !== undefined) {
       for (const rule of next) {
         limit = Math.min(limit, reachedBy(rule.votes, rule.voters, ownId, replicas));
       }
     }
-    // Controllers elect a successor without comparing its log with others.
+    // Wait for possible successors too: controllers elect a successor without comparing logs.
     for (const { id } of office.successors) limit = Math.min(limit, replicas.endOf(id));
     return limit;
   }
@@ -153,7 +157,7 @@ export class ReplicaCore {
     return this.isAtStandby && !this.isFeeding;
   }
 
-  /** Whether this is the elected broker of a standby site, even if it only feeds. */
+  /** Whether this is the elected broker of a standby site, even if it only feeds its replicas. */
   get isAtStandby(): boolean {
     return this.#office?.isStandby === true;
   }
@@ -162,17 +166,17 @@ export class ReplicaCore {
     return this.#handOver !== undefined;
   }
 
-  /** On a master: who keeps up with the log, whatever the electors know. */
+  /** On a master: the brokers that keep up with the log. The electors may not know this yet. */
   get caughtUp(): WantedSet {
     return this.#office?.caughtUp ?? { members: [], joining: [] };
   }
 
-  /** A master that has lost its replicas knows that before the electors do. */
+  /** Uses the lower count, because a master notices lost replicas before the electors do. */
   countInSync(quorum: Quorum): number {
     return Math.min(this.caughtUp.members.length, this.#inSync(quorum).length);
   }
 
-  /** Whether the group may have another master, without this broker being able to learn of it. */
+  /** Whether another master may have been elected without this broker being able to find out. */
   mayBeDeposed({ contact, quorum }: Pick<Facts, 'contact' | 'quorum'>): boolean {
     if (contact === 'electors') return false;
     if (quorum.electable === 'majority' || this.#isInMinority(quorum)) return true;
@@ -201,7 +205,7 @@ export class ReplicaCore {
       policy: new SyncStateSetPolicy(),
       caughtUp: { members: [ownId], joining: [] },
       successors: [],
-      // Brokers that prefer each other must leave time for messages.
+      // Wait first, so that two brokers that prefer each other still get time to store messages.
       nextPreferenceMs: nowMs + this.#settings.dLegerElectionTimeoutMillis,
       troubleMs: { stalled: 0, unlisted: 0, alone: 0 },
       flushedEnd: 0,
@@ -231,7 +235,10 @@ export class ReplicaCore {
     return { kind: 'moveClients', isFirst };
   }
 
-  /** A broker without its electors keeps its role, and serves while it reaches enough of its group. */
+  /**
+   * A broker that cannot reach the electors keeps its role. It serves clients as long as it reaches
+   * enough brokers of its group.
+   */
   #checkContact({ contact, quorum }: Facts): Effect[] {
     const wasCutOff = this.isCutOff;
     const lacksOthers =
@@ -260,8 +267,8 @@ export class ReplicaCore {
     office.caughtUp = office.policy.decide(this.#inSync(quorum), progress, office.start, lagMsMax);
     const effects = isMajority ? this.#checkMajority(office, elapsedMs, facts) : [];
     if (office.troubleMs.alone >= ALONE_MS_MAX) {
-      // With records that nobody could copy, this broker would be the only one that every voter
-      // accepts.
+      // Cut this epoch's records if none was promised. If this broker kept records that nobody could
+      // copy, it would be the only candidate that every voter accepts.
       return [{ kind: 'resign', cutAt: promisedEnd <= office.start ? office.start : undefined }];
     }
     return effects.concat(this.#admitSends(facts), this.#handOverIfDue(office, elapsedMs, facts));
@@ -270,7 +277,8 @@ export class ReplicaCore {
   #admitSends({ ownId, quorum, replicas }: Facts): Effect[] {
     if (this.#office?.isStandby !== false) return [];
     const [{ start }, ends] = [this.#office, replicas.ends()];
-    // So a log with messages always shares an epoch with the next master, unless disks were lost.
+    // With Raft, count only voters that have a record of this epoch. Then a log with messages always
+    // shares an epoch with the next master, unless disks were lost.
     const inEpoch = quorum.voters.filter((id) => id === ownId || (ends.get(id) ?? 0) > start);
     const inSync = quorum.electable === 'majority' ? inEpoch.length : this.countInSync(quorum);
     return [{ kind: 'admitSends', inSync }];
@@ -280,13 +288,13 @@ export class ReplicaCore {
     return electable === 'majority' ? this.caughtUp.members : electable;
   }
 
-  /** Voters do not see whether the log is copied, so the master watches that itself. */
+  /** Measures how long no majority has copied the log. Raft voters cannot see this themselves. */
   #checkMajority(office: Office, elapsedMs: number, facts: Facts): Effect[] {
     const { log, ownId, peers, quorum, replicas } = facts;
     const connected = replicas.ends();
     const ends = quorum.voters.filter((id) => id !== ownId).map((id) => connected.get(id) ?? -1);
     const end = [log.writtenEnd, ...ends].sort((one, other) => other - one)[quorum.votes - 1] ?? -1;
-    // A connection alone proves little: a network may pass heartbeats and drop large packets.
+    // Require progress, not just a connection: a network may pass heartbeats but drop large packets.
     if (end >= 0 && (end !== office.majorityEnd || end >= log.writtenEnd)) {
       office.majorityEnd = end;
       office.troubleMs.alone = 0;
@@ -299,14 +307,15 @@ export class ReplicaCore {
 
   #handOverIfDue(office: Office, elapsedMs: number, facts: Facts): Effect[] {
     const { isListed, nowMs, ownId } = facts;
-    // In the order of the ids, so that two full brokers do not keep the role between them.
+    // Go round by id, so that two full brokers do not pass the role back and forth.
     const placeOf = (id: number): number => (id > ownId ? id : id + 2 ** 32);
-    // A full broker would only hand the role on. But a broker that only feeds takes any successor.
+    // Skip full brokers, which would hand over again. A broker that only feeds accepts any successor.
     const candidates = this.#findCandidates(facts, placeOf).filter(
       ({ isFull }) => isFull !== true || this.isFeeding,
     );
     const [next] = candidates;
-    // If no replica is listed either, clients still have their routes, and could learn no new route.
+    // Hand over only to a replica that is in the routes. If no replica is, clients keep their old
+    // routes and could not learn the new master.
     const isUnlisted = !isListed && next?.isListed === true;
     office.troubleMs.unlisted = isUnlisted ? office.troubleMs.unlisted + elapsedMs : 0;
     const fault = this.#findFault(office, elapsedMs, facts);
@@ -321,7 +330,7 @@ export class ReplicaCore {
     return this.#beginHandOver(office, preferred.id, facts, 'that broker is preferred');
   }
 
-  /** Why another broker would serve better. */
+  /** Returns the reason why another broker would be a better master, if there is a reason. */
   #findFault(office: Office, elapsedMs: number, { log }: Facts): string | undefined {
     const { flushDiskType, syncFlushTimeout } = this.#settings;
     const { troubleMs } = office;
@@ -335,7 +344,7 @@ export class ReplicaCore {
     return troubleMs.unlisted < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
   }
 
-  /** The candidates that clients can find come first. */
+  /** Returns possible successors. Brokers that are in the routes come first. */
   #findCandidates({ peers, quorum }: Facts, placeOf: (id: number) => number): Peer[] {
     return peers
       .filter(({ id }) => this.#inSync(quorum).includes(id))
@@ -352,7 +361,7 @@ export class ReplicaCore {
     if (this.#handOver !== undefined) {
       return isWanted(this.#handOver.successor) ? [] : refuse('a hand-over is under way');
     }
-    // A replica that is behind may be frozen.
+    // Prefer the replica with the longest log, because a replica that is behind may be frozen.
     const candidates = this.#findCandidates(facts, (id) => -facts.replicas.endOf(id));
     const successor = candidates.find(({ id }) => isWanted(id));
     if (successor !== undefined) return this.#beginHandOver(this.#office, successor.id, facts);
@@ -377,7 +386,7 @@ export class ReplicaCore {
     const { log, nowMs, ownId, quorum, replicas } = facts;
     const fail = (failure: string): Effect[] => this.#endHandOver({ failure }, facts);
     if (office !== this.#office) return fail('this broker is no longer the master');
-    // Senders get their answers first, if possible: a former master refuses senders that still wait.
+    // Answer senders before the election if possible: a former master refuses waiting senders.
     const limit = Math.max(log.confirmOffset, this.confirmLimit(quorum, ownId, replicas));
     const isAnswered = this.isFeeding || (limit >= log.appendedEnd && log.confirmOffset >= heldEnd);
     const isStalled = office.troubleMs.stalled >= this.#settings.syncFlushTimeout;

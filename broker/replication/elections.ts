@@ -1,13 +1,13 @@
 /**
- * What decides which broker is the master: `configured-roles.ts`, `../failover/elections.ts` or
- * `../dledger/elections.ts`. It gives its results and its ticks to `Replication.step`.
+ * The interface of the part that chooses the master: `configured-roles.ts`, `../failover/elections.ts`
+ * or `../dledger/elections.ts`. That part passes election results and ticks to `Replication.step`.
  */
 import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers, RemotingServer, ServerParts } from '../../remoting/mod.ts';
 import type { ElectionResult, Facts } from './core-events.ts';
 import type { diskCounter } from './members.ts';
 
-/** Opens a further server, with the TLS and the access check of the broker. */
+/** Opens an additional server that uses the broker's TLS settings and access check. */
 export type OpenPort = (
   port: number,
   parts: Pick<ServerParts, 'dispatcher' | 'onClosed'>,
@@ -18,18 +18,18 @@ export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The requests that the elections answer in place of `replication-handlers.ts`. */
   readonly handlers: GroupHandlers;
-  /** What a master without epochs tells its slaves instead of epochs; see `ConfiguredRoles`. */
+  /** A master without epochs reports these three fields to its slaves; see `ConfiguredRoles`. */
   readonly isSync?: boolean;
   readonly mayLackTail?: boolean;
   readonly startMs?: number;
-  /** The present term of Raft. */
+  /** The current Raft term. */
   readonly term?: number;
   /** What a master knows about the disks of the other brokers. */
   readonly countDisks?: ReturnType<typeof diskCounter>;
-  /** Opens ports of its own, before `start`. Rejects with a `NetworkError`. */
+  /** Opens the ports that elections need. Called before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;
   start(): void;
-  /** Gets `successor` elected; without a `successor`, any other broker. */
+  /** Asks for the election of `successor`, or of any other broker if no successor is given. */
   elect(successor?: number): Promise<ElectionResult>;
   /** Whether this broker should take the backups of its group. */
   isChosenForBackups(): Promise<boolean> | boolean;

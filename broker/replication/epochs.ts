@@ -1,13 +1,13 @@
 /**
- * The log offset at which each master began to write. Two brokers compare these epochs to find up to
- * where their logs are equal. Stored in RocketMQ's `epochFileCheckpoint`:
+ * The log offset at which each master began to write. Two brokers compare their epochs to find out how
+ * far their logs are equal. The epochs are stored in RocketMQ's `epochFileCheckpoint`:
  *
  *     number of entries
  *     CRC-32 of the lines below
  *     epoch-offset
  *
- * Epochs and offsets grow from entry to entry, so an epoch names the bytes behind it uniquely. A
- * master that has written nothing is replaced by the next one.
+ * Epochs and offsets grow from entry to entry, so an epoch identifies its bytes of the log uniquely. If
+ * a master has written nothing, the next master's entry replaces its entry.
  */
 import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, readText } from '../../runtime/mod.ts';
@@ -20,11 +20,11 @@ export interface Epoch {
   readonly start: number;
 }
 
-/** Replaces a start that is somewhere in expired files. No record begins at this offset. */
+/** Stands for an epoch start that lies somewhere in expired files. No record begins at offset 1. */
 const UNKNOWN_START = 1;
-/** The part of a log from before it was a DLedger log. Terms say nothing about its records. */
+/** The epoch of records from before the log became a DLedger log. These records have no Raft term. */
 export const PLAIN_EPOCH = 0;
-/** This many epochs stay even if their records have expired. RocketMQ's replicas accept 1,000. */
+/** Number of epochs kept even if their records have expired. RocketMQ's replicas accept 1,000. */
 const KEPT_EPOCHS = 500;
 
 export class Epochs {
@@ -42,14 +42,14 @@ export class Epochs {
     return this.all.at(-1);
   }
 
-  /** Durable when it returns. Fails on a full disk, unless the reserve file may be used. */
+  /** Adds an epoch durably. Fails on a full disk, unless `mayUseReserve` allows the reserve file. */
   begin(epoch: number, start: number, mayUseReserve = false): void {
     if (this.last?.epoch === epoch) return;
     const older = this.all.filter((entry) => entry.epoch < epoch && entry.start < start);
     this.#save([...older, { epoch, start }], mayUseReserve);
   }
 
-  /** The terms of a DLedger log are its epochs. RocketMQ does not note them in this file. */
+  /** Takes the epochs from the Raft terms in a DLedger log. RocketMQ does not save them in this file. */
   adoptTerms(store: LogStore): void {
     const { rawLog } = store;
     const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
@@ -59,20 +59,23 @@ export class Epochs {
     if (format(entries) !== format(this.all)) this.#save(entries);
   }
 
-  /** For DLedger terms: brokers that kept different files disagree on where the first term began. */
+  /**
+   * Marks the start of the first DLedger term as unknown. Brokers that have kept different log files
+   * would disagree about this start.
+   */
   forgetFirstStart(): void {
     const [first, ...later] = this.all;
     if (first === undefined || first.start <= UNKNOWN_START) return;
     this.#save([{ epoch: first.epoch, start: UNKNOWN_START }, ...later]);
   }
 
-  /** Forgets old epochs of which a log that begins at `logStart` has no record. */
+  /** Forgets old epochs that have no records at or after `logStart`. */
   shorten(logStart: number): void {
     const count = Math.min(this.#indexAt(logStart), this.all.length - KEPT_EPOCHS);
     if (count > 0) this.#save(this.all.slice(count));
   }
 
-  /** The log was cut at `offset`. */
+  /** Removes the epochs that begin at or after `offset`, where the log was cut. */
   cutAt(offset: number): void {
     const left = this.all.filter(({ start }) => start < offset);
     if (left.length < this.all.length) this.#save(left);
@@ -88,7 +91,7 @@ export class Epochs {
     return this.all.at(this.#indexAt(offset) + 1)?.start ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Runs for each frame, so it allocates nothing. -1 before the first epoch. */
+  /** Index of the epoch at `offset`; -1 before the first. Runs per frame, so it allocates nothing. */
   #indexAt(offset: number): number {
     let index = this.all.length - 1;
     while (index >= 0 && (this.all[index] as Epoch).start > offset) index--;
@@ -121,8 +124,9 @@ export interface LogHistory {
 }
 
 /**
- * The log offset up to which two logs are equal; undefined if they have no common history. `areTerms`:
- * the epochs are terms of Raft, each of which had one leader, so their starts need not be known.
+ * The log offset up to which two logs are equal; undefined if they have no common history. If
+ * `areTerms` is true, the epochs are Raft terms. Each term had one leader, so the starts of terms need
+ * not be known.
  */
 export function commonEnd(
   ours: LogHistory,
@@ -142,7 +146,10 @@ export function commonEnd(
   return areTerms ? undefined : startOfAbandoned(ours, theirs);
 }
 
-/** The first master of the group died before a replica that was elected later had any message. */
+/**
+ * Returns the start of both logs if our only epoch was abandoned: the group's first master died before
+ * the next master had copied any message.
+ */
 function startOfAbandoned(ours: LogHistory, theirs: LogHistory): number | undefined {
   const [first, second] = ours.epochs;
   const [theirFirst] = theirs.epochs;

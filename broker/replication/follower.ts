@@ -1,6 +1,7 @@
 /**
- * The side of a slave: keeps a connection to the master (`master-link.ts`). Before each connection, it
- * compares the logs, does what `log-fit.ts` decides, and gets what the master's log no longer has.
+ * The slave's side of replication: keeps a connection to the master (`master-link.ts`). Before each
+ * connection, the slave compares the two logs and does what `log-fit.ts` decides. Then it fetches the
+ * data that the master's log no longer has.
  */
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import type { LogState } from '../../protocol/mod.ts';
@@ -40,9 +41,9 @@ import { refuse } from './protocols.ts';
 import { replicaDialer } from './replica-gate.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 
-/** A master with large tables needs some seconds for a snapshot. */
+/** Timeout of PREPARE_REPLICA. A master with large tables needs some seconds for a snapshot. */
 const PREPARE_MS = 10_000;
-/** Short, because senders may be waiting for this replica. */
+/** First delay before reconnecting. It is short, because senders may be waiting for this replica. */
 const RETRY_MS = 50;
 const RETRY_MS_MAX = 1000;
 /** Delay before the next attempt if this log does not match the master's. */
@@ -51,12 +52,12 @@ const REFUSED_RETRY_MS = 10_000;
 export class Follower {
   link: MasterLink | undefined;
   readonly client: RemotingClient;
-  /** For masters that keep no journal. */
+  /** Copies the metadata from a master that keeps no journal. */
   readonly metadataCopy: MetadataCopy;
-  /** Where the master serves clients, and its answer before the last connection. */
+  /** The master's address for clients, and its last answer to PREPARE_REPLICA. */
   master: Address | undefined;
   answer: Prepared = {};
-  /** The master's answer at the last comparison, if the master lacks messages that this log has kept. */
+  /** The master's last answer, if the comparison showed that the master lacks messages of this log. */
   lackingMaster: Prepared | undefined;
   /** The master's confirm offset, which comes with each frame of the log. */
   confirmedByMaster = 0;
@@ -64,11 +65,14 @@ export class Follower {
   lossEpoch: number | undefined;
   /** The offset from which this broker has given up its log for the log of the other site. */
   cutOffset: number | undefined;
-  /** Why the last attempt to follow has failed, if the reason is not the network. */
+  /** Why the last attempt to follow the master failed; not set for network errors. */
   refusal: string | undefined;
-  /** Gets each answer of a master of this site. */
+  /** Called with each PREPARE_REPLICA answer from a master of this site. */
   onPrepared = (_answer: Prepared): void => undefined;
-  /** Port to the site: saves the log from `from` on. Until done it returns why, and then it reconnects. */
+  /**
+   * Set by `../site/`. Saves a copy of the log from offset `from` on. While the copy is not ready, it
+   * returns the reason. When the copy is ready, it makes this follower reconnect.
+   */
   keepTail = (_from: number): string | undefined => undefined;
   readonly #parts: LinkParts;
   readonly #state: ReplicaState;
@@ -78,13 +82,13 @@ export class Follower {
   #path: SitePath | undefined;
   /** Runs while this broker is a slave. */
   #timer: Timer | undefined;
-  /** Each `reconnect` begins a round. An earlier round may still wait, but must change nothing. */
+  /** Counts calls of `reconnect`. Async work from an earlier call must not change anything. */
   #rounds = 0;
   /** The role from the last election. */
   #role = { epoch: -1, ownId: 0 };
   /** The end of the master's log when this broker last connected; infinite before that. */
   #masterEnd: number = Number.POSITIVE_INFINITY;
-  /** The log before this offset has the snapshot for missing tables. The next master may cut it. */
+  /** The snapshot with the missing tables ends before this log offset. The next master may cut it. */
   #tablesEnd = 0;
   /** The end of the last snapshot that a standby has asked for. The standby may not have it yet. */
   #relayedEnd = 0;
@@ -103,7 +107,7 @@ export class Follower {
     const tables = () => parts.journal().tables;
     const followsLog = (): boolean => this.link !== undefined;
     this.metadataCopy = new MetadataCopy({ clock, log, client, store, tables, followsLog });
-    // The next connection copies what is missing.
+    // If compacted data is missing, reconnect: the next connection copies it.
     store.compaction.onLack = () => clock.endOfTurn(() => this.reconnect());
   }
 
@@ -123,7 +127,7 @@ export class Follower {
 
   /** What an election may assume about this log. Reading it notes that the log has become complete. */
   get logState(): LogState {
-    // All that was confirmed before this broker connected is before that offset.
+    // `#masterEnd` covers all records that were confirmed before this broker connected.
     if (this.#parts.store.writtenEnd >= this.#masterEnd) {
       if (this.#state.saved.lack === 'tables') this.#tablesEnd = this.#masterEnd;
       this.#state.noteComplete();
@@ -131,26 +135,26 @@ export class Follower {
     return this.#state.logState;
   }
 
-  /** Whether this broker must not follow a master without a snapshot. */
+  /** Whether this broker needs a metadata snapshot before it may follow a master. */
   get lacksTables(): boolean {
     const { logKind, store } = this.#parts;
     if (!logKind.protocol.hasEpochs) return store.writtenEnd === 0;
     return this.#state.saved.lack === 'tables' || store.confirmOffset < this.#tablesEnd;
   }
 
-  /** Until it has caught up again, this broker is elected only if no other broker can be. */
+  /** Notes that the tables are lost. Until it catches up, this broker is the last choice as master. */
   noteLostTables(): void {
     this.distrustLog();
     if (this.#parts.logKind.protocol.hasEpochs) this.#state.noteLack('tables');
   }
 
-  /** The log may have missed confirmed records. */
+  /** Notes that the log may lack confirmed records. */
   distrustLog(): void {
     this.#masterEnd = Number.POSITIVE_INFINITY;
     this.#state.hasCaughtUp = false;
   }
 
-  /** The log counts as complete again when it has all that a live master has now. */
+  /** Treats the log as incomplete until it reaches the current end of a live master's log. */
   async catchUpAgain(): Promise<void> {
     const [{ client, link, master }, { store }] = [this, this.#parts];
     this.distrustLog();
@@ -173,7 +177,7 @@ export class Follower {
     return true;
   }
 
-  /** Always with a new connection: the same address may have been the master in an earlier epoch. */
+  /** Follows an elected master. Always reconnects: the same address may have led an earlier epoch. */
   followElected(master: Master | undefined, epoch: number, ownId: number): void {
     if (!this.follow(master?.address)) this.#parts.journal().onOtherMaster();
     this.#role = { epoch, ownId };
@@ -189,7 +193,7 @@ export class Follower {
     this.reconnect();
   }
 
-  /** Ends the connection or the attempt to connect. A slave then begins again. */
+  /** Ends the connection or the attempt to connect. If this broker is a slave, it connects again. */
   reconnect(reason = 'there is another master'): void {
     const round = ++this.#rounds;
     this.link?.end(reason);
@@ -198,12 +202,12 @@ export class Follower {
     if (address !== undefined) void this.#run(address, () => round === this.#rounds);
   }
 
-  /** Asks the master to write a snapshot. If it writes one, the answer says where. */
+  /** Asks the master to write a snapshot. If the master does, its answer has the snapshot's position. */
   async askForSnapshot(): Promise<Prepared | undefined> {
     return this.master && (await this.#askMaster(this.master, true));
   }
 
-  /** The master removes what has expired by its own settings. */
+  /** Asks the master to remove the log files that have expired by the master's settings. */
   async askForCleanup(): Promise<void> {
     const { DELETE_EXPIRED_COMMITLOG: row } = brokerRequests;
     if (this.master !== undefined) await this.#client.request(this.master, row, { header: {} });
@@ -218,14 +222,14 @@ export class Follower {
     return this.#ownLog.hasMessagesFrom(offset);
   }
 
-  /** What is cut is saved in a file. Throws `DiskError`. */
+  /** Truncates the log, and saves the removed part in a file. Throws `DiskError`. */
   cutAt(offset: number, saveFrom = offset): void {
     const { runtime, store } = this.#parts;
     const from = store.rawLog.boundaryAt(offset);
     assert(this.#timer !== undefined, 'that only a slave cuts its log');
     assert(from !== undefined, 'a cut between two records');
     if (from < this.#tablesEnd && this.lacksTables) this.noteLostTables();
-    // Even an empty file tells a running backup of the cut.
+    // Save the file even if it is empty: a running backup detects the cut by this file.
     const savedAs = store.rawLog.saveTail(Math.min(saveFrom, store.writtenEnd));
     store.truncate(from);
     this.#tablesEnd = Math.min(this.#tablesEnd, from);
@@ -267,7 +271,7 @@ export class Follower {
       await link.run(connection, { replicaId: this.#role.ownId, canBeFenced: isGantry });
       if (isWanted()) this.link = undefined;
     } else connection.destroy();
-    // A configured master of RocketMQ or Gantry 0.1 can refuse only by sending nothing.
+    // A configured master of RocketMQ or Gantry 0.1 refuses a replica by sending nothing.
     const canSayNo = this.#parts.logKind.protocol.hasEpochs || this.answer.minOffset !== undefined;
     return link.outcome ?? (canSayNo ? undefined : 'refused');
   }
@@ -299,7 +303,7 @@ export class Follower {
     if (offersLostTail(this.#ownLog, found)) {
       throw new NetworkError('Refused', 'The master has not cut its lost messages yet');
     }
-    // A cut or a new copy may make a snapshot necessary, so they come first.
+    // Fit the log first, because cutting or clearing it may make a snapshot necessary.
     if (this.#fit(found) === 'refuse') return false;
     if (prepared !== undefined) await this.#catchUp(master, prepared, isWanted);
     return true;
@@ -311,7 +315,7 @@ export class Follower {
     const epochs = this.#state.epochs.all.map(({ epoch }) => epoch);
     if (!findGap(this.#ownLog, this.answer)) return logKind.compare(readers, master, epochs);
     if (!logKind.protocol.hasEpochs) return {};
-    // If the master has lost its epochs, only records show that it has this log.
+    // Compare records: if the master has lost its epochs, only records show that the logs match.
     const overlaps = store.writtenEnd > Math.max(store.minOffset, this.answer.minOffset ?? 0);
     const found: MasterLog = overlaps ? await logKind.compare(readers, master, epochs) : {};
     return { ...found, history: found.history ?? (await askForHistory(readers, master)) };
@@ -328,17 +332,17 @@ export class Follower {
     return history.epochs.at(-1)?.epoch !== this.#role.epoch;
   }
 
-  /** The log may come from another process than the process whose log was compared. */
+  /** Compares the logs again, because the master may have restarted since the first comparison. */
   #onHandshake(history: LogHistory): void {
     if (this.#isOtherTerm({ history })) refuse(`it is not the master of term ${this.#role.epoch}`);
-    // A log without epochs was compared by its records.
+    // A log without epochs has already been compared by its records.
     const fit = this.#state.epochs.last && this.#fit({ history });
     if (fit === 'refuse') refuse('it lacks messages of this broker');
     if (fit === 'copyAnew') this.reconnect();
     else this.#masterEnd = Math.max(history.end, this.lacksTables ? this.#relayedEnd : 0);
   }
 
-  /** Throws `DiskError`. */
+  /** Does with this log what `log-fit.ts` decides. Throws `DiskError`. */
   #fit(master: MasterLog) {
     const { logKind, runtime, store } = this.#parts;
     assert(this.#timer !== undefined, 'that only a slave changes its log');
@@ -361,7 +365,7 @@ export class Follower {
     return { cutOffset, hasSites: true, lossEpoch: Math.max(lossEpoch, ofControllers) };
   }
 
-  /** Cuts or clears the log. Returns why that must wait, if it must. */
+  /** Cuts or clears the log. If that has to wait, returns the reason. */
   #giveUp(fit: Exclude<Fit, { kind: 'follow' }>, master: MasterLog): string | undefined {
     const end = this.#parts.store.writtenEnd;
     const from = fit.saveFrom ?? (fit.kind === 'cut' ? fit.at : end);
@@ -375,7 +379,7 @@ export class Follower {
     return undefined;
   }
 
-  /** Whether the logs differ because of the other site, and not because of an election at this one. */
+  /** Whether the other site caused the difference between the logs, rather than a local election. */
   #yieldsToSite({ history }: MasterLog, from: number): boolean {
     const { cutOffset, isStandby } = this.answer;
     const own = generationOf(this.#state.epochs.last?.epoch ?? 0);
@@ -383,12 +387,15 @@ export class Follower {
     // Logs that agree beyond the cut of the elected broker are both copies of the primary's.
     const { minOffset } = this.#parts.store;
     if (cutOffset !== undefined && from <= Math.max(cutOffset, minOffset)) return true;
-    // The elected broker may have cut since its answer. Every second generation is of this site.
+    // The elected broker may have cut its log since it answered. The sites take generations in turn.
     if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
     return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;
   }
 
-  /** Only the elected broker of a standby knows what its site could not copy. It tells its replicas. */
+  /**
+   * Records which messages expired at the primary before this standby copied them. Only the standby's
+   * elected broker can see this, and it tells its replicas.
+   */
   #noteMissed(): void {
     const { runtime, store } = this.#parts;
     const { minOffset = 0, minOffsetMs = 0 } = this.answer;
@@ -416,15 +423,15 @@ export class Follower {
     return describeLog(this.#parts, this.#state);
   }
 
-  /** For requests to the present master. */
+  /** The client for requests to the current master. */
   get #client(): RemotingClient {
     return this.#path?.client ?? this.client;
   }
 
-  /** Gets from the master what its log no longer has. */
+  /** Fetches the tables and compacted messages that the master's log no longer has. */
   async #catchUp(master: Address, prepared: Prepared, isFollowed: () => boolean): Promise<void> {
     const { journal, runtime, store } = this.#parts;
-    // The elected broker of a standby may be far behind, so being in sync does not prove much there.
+    // A standby's elected broker may be far behind, so being in sync with it proves little.
     const isAtStandby = this.#path !== undefined || prepared.isStandby === true;
     if (store.writtenEnd === 0 && (isAtStandby || (prepared.minOffset ?? 0) > 0)) {
       this.noteLostTables();
@@ -451,7 +458,7 @@ export class Follower {
     }
   }
 
-  /** Undefined if the master keeps no journal. */
+  /** Sends PREPARE_REPLICA. Resolves with undefined if the master keeps no journal. */
   async #askMaster(master: Address, needsSnapshot: boolean): Promise<Prepared | undefined> {
     const { brokerName, mappedFileSizeCommitLog, timerPrecisionMs } = this.#parts.config;
     const isOtherSite = this.#path && true;

@@ -1,4 +1,4 @@
-/** What is the same at both ends of a connection that carries the log. */
+/** Code shared by both ends of a replication connection. */
 import { Failure } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { DiskError, NetworkError, type Runtime } from '../../runtime/mod.ts';
@@ -16,20 +16,20 @@ export interface LinkParts {
   readonly store: SearchStore & ReplicaStore;
   /** A function, because the journal needs the intake, which is created after replication. */
   readonly journal: () => MetadataJournal;
-  /** Port to the server: requests the end-of-turn work, which answers senders. */
+  /** Asks the server to run the end-of-turn work, which answers senders. */
   readonly schedule: () => void;
 }
 
-/** An idle connection gets a heartbeat, and a silent connection is ended. */
+/** Decides when an idle connection needs a heartbeat, and when a silent connection must be closed. */
 export class Pulse {
   lastReadMs: number;
   lastWriteMs: number;
-  /** Bytes of the log in the last second. */
+  /** Number of log bytes transferred in the last second. */
   bytesInSecond = 0;
   readonly #parts: LinkParts;
   #offsetAtTick: number;
 
-  /** `logOffset` is how far the copy has come; -1 while that is unknown. */
+  /** `logOffset` is the offset up to which the log has been copied; -1 if that is not known yet. */
   constructor(parts: LinkParts, logOffset: number) {
     this.#parts = parts;
     this.#offsetAtTick = logOffset;
@@ -44,7 +44,7 @@ export class Pulse {
     return this.#parts.runtime.clock.monotonicMs() - this.lastWriteMs;
   }
 
-  /** Call it every `PULSE_MS`. Returns what is due. */
+  /** Call this every `PULSE_MS`. Returns the action that is due, if any. */
   tick(logOffset: number): 'end' | 'heartbeat' | undefined {
     this.bytesInSecond = this.#offsetAtTick < 0 ? 0 : logOffset - this.#offsetAtTick;
     this.#offsetAtTick = logOffset;
@@ -53,7 +53,7 @@ export class Pulse {
   }
 }
 
-/** An error from a peer or a disk ends only one attempt to copy. Other errors are thrown again. */
+/** Returns the text of a peer or disk error, which ends only one attempt. Rethrows other errors. */
 export function reasonOf(error: unknown): string {
   const expected = [DiskError, Failure, NetworkError, RemoteRefusal, StoreError];
   if (expected.some((kind) => error instanceof kind)) return (error as Error).message;

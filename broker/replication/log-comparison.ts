@@ -1,8 +1,8 @@
 /**
- * Asks the master what its log shares with this log. Where epochs cannot tell that, whole records are
- * compared, so the common part ends before the first record that differs.
+ * Finds out how much of this log the master also has. If the epochs do not show this, whole records are
+ * compared, and the common part ends before the first record that differs.
  *
- * A master shows the records of its journals only on a connection that has sent PREPARE_REPLICA.
+ * A master returns journal records only on a connection that has sent PREPARE_REPLICA.
  */
 import { epochCache } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, RECORD, responseCodes, WITHHELD_RECORD } from '../../protocol/mod.ts';
@@ -20,7 +20,7 @@ export async function askForHistory({ client }: Readers, master: Address): Promi
   const { GET_BROKER_EPOCH_CACHE: row } = brokerRequests;
   const { body } = await client.request(master, row, { header: {} });
   const { brokerId, epochList, maxOffset: end } = epochCache.decode(body);
-  // A restarted former master may have a shorter log, which is no reason for a cut.
+  // Compare only with the master: a former master's shorter log must not cause a cut.
   if (brokerId !== 0) throw new NetworkError('Refused', 'it is not the master');
   return { epochs: epochList.map(({ epoch, startOffset: start }) => ({ epoch, start })), end };
 }
@@ -50,7 +50,7 @@ export async function isShared(parts: Readers, master: Address, offset: number):
   return pair?.ours.equals(pair.theirs) === true;
 }
 
-/** Whether both logs still have their first record, and its size, checksum or times differ. */
+/** Whether both logs still have their first record, and the two differ in size, checksum or times. */
 export async function hasOtherStart(parts: Readers, master: Address): Promise<boolean> {
   const pair = await findBoth(parts, master, parts.store.rawLog.skipHeader(0));
   const headOf = (record: Buffer): Buffer => record.subarray(0, RECORD.storeHost);
@@ -73,7 +73,10 @@ async function findBoth({ client, store }: Readers, master: Address, offset: num
   }
 }
 
-/** A master that could not look, or that withholds the record on a new connection, may have it. */
+/**
+ * Whether the master may have the record although it refused: it could not search, or it hides the
+ * record on a new connection.
+ */
 function mayHaveRecord({ answer: { code, remark = '' } }: RemoteRefusal): boolean {
   const { NO_PERMISSION, SYSTEM_BUSY } = responseCodes;
   if (code === SYSTEM_BUSY || code === NO_PERMISSION) return true;

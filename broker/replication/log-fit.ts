@@ -1,9 +1,9 @@
 /**
- * The one rule for what a replica does with its log before it follows a master. It is pure;
- * `follower.ts` collects the facts and carries the result out.
+ * Decides what a replica must do with its log before it follows a master. All functions are pure;
+ * `follower.ts` collects the facts and carries out the result.
  *
- * Invariant: a replica gives up no message that may have been promised and that the master lacks,
- * unless a person, or a master that did not wait, has accepted that loss.
+ * Invariant: a replica never drops a message that the master lacks and that may have been acknowledged.
+ * The exception is a loss that was accepted by a person, or by a master that did not wait for replicas.
  */
 
 import { generationOf } from '../../protocol/bodies/mod.ts';
@@ -14,13 +14,13 @@ import type { Protocol } from './protocols.ts';
 import type { Saved } from './state/state-file.ts';
 
 export interface FitRules {
-  /** With epochs, a replica may be elected. It must know whether it lacks its tables and first files. */
+  /** If the protocol has epochs, a replica may be elected, so it tracks missing tables and files. */
   readonly protocol: Protocol;
-  /** Whether the epochs are terms of Raft: each had one leader, and no loss is ever accepted. */
+  /** Whether the epochs are Raft terms. A term has one leader, and Raft never accepts a loss. */
   readonly areTerms: boolean;
-  /** Why the log from `offset` on must not be given up; undefined if it may be. */
+  /** Returns why the log from `offset` on must be kept; undefined if that part may be dropped. */
   findPromise(offset: number, own: OwnLog, master: MasterLog): string | undefined;
-  /** Two refusals, which say what a person can do. */
+  /** The texts of two refusals. They tell the administrator what to do. */
   readonly lacksPromised: string;
   readonly nothingShared: string;
 }
@@ -43,11 +43,11 @@ export interface OwnLog extends LogHistory {
   readonly lostTails: () => readonly TailRange[];
 }
 
-/** The master's answer before a connection; empty for a master that keeps no journal. */
+/** The master's answer to PREPARE_REPLICA; empty if the master keeps no journal. */
 export type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
 
 export interface MasterLog extends Prepared {
-  /** The last epoch that may lack confirmed records, if controllers say it. */
+  /** The last epoch that may lack confirmed records, if the controllers have reported one. */
   readonly lossEpoch?: number | undefined;
   readonly history?: LogHistory | undefined;
   /** If records were compared: the end of the last record that both logs have. */
@@ -56,11 +56,11 @@ export interface MasterLog extends Prepared {
   readonly hasOtherStart?: boolean;
   /** Whether the group has two sites, whose logs may have differed for a long time. */
   readonly hasSites?: boolean;
-  /** Whether this is the other site's log, and does not continue the own log (`other-log.ts`). */
+  /** Whether the master is at the other site and has an unrelated log (`other-log.ts`). */
   readonly isOtherLog?: boolean;
 }
 
-/** `saveFrom`: only this log has the records from there on. */
+/** What to do with the log. `saveFrom` is the offset from which only this log has the records. */
 export type Fit =
   | { readonly kind: 'follow' }
   | { readonly kind: 'cut'; readonly at: number; readonly saveFrom?: number }
@@ -90,7 +90,7 @@ const BEGUN_APART: Fit = {
 };
 
 export function fitLog(own: OwnLog, master: MasterLog): Fit {
-  // An empty log fits any other, even if it has been the master's.
+  // An empty log can follow any master, even if this broker was the master before.
   if (own.end === 0) return { kind: 'follow' };
   if (hasBegunApart(own, master)) return BEGUN_APART;
   return master.isOtherLog === true ? replaceIfUnused(own, OTHER_LOG) : fitRelated(own, master);
@@ -109,9 +109,9 @@ function fitRelated(own: OwnLog, master: MasterLog): Fit {
 }
 
 /**
- * Whether the elected broker of a standby still has a tail that this log has given up. The brokers of a
- * former primary cut one after another, and an election may come in between. If a broker that has cut
- * copied the tail again, the cutting might never finish.
+ * Whether the elected broker of a standby still has a log tail that this replica has already cut. The
+ * brokers of a former primary cut one after another, and an election may come in between. If this
+ * replica copied the tail again, the cutting might never finish.
  */
 export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: MasterLog): boolean {
   if (isStandby !== true || isCopying === true || history === undefined) return false;
@@ -120,7 +120,10 @@ export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: M
   return own.lostTails().some((tail) => hasTail(history, tail) && !hasTail(own, tail));
 }
 
-/** If so, this whole log is a lost tail. If its first files are gone, a person decides. */
+/**
+ * Whether the other site began its log from offset 0 in a later generation. Then this whole log is a
+ * lost tail. Returns false if this log's first files are gone, because a person must decide that case.
+ */
 function hasBegunApart(own: OwnLog, master: MasterLog): boolean {
   const [ours, theirs] = [own.epochs.at(-1), master.history?.epochs[0]];
   if (master.hasSites !== true || own.start > 0 || ours === undefined) return false;
@@ -128,7 +131,7 @@ function hasBegunApart(own: OwnLog, master: MasterLog): boolean {
   return isLater && isGivenUp(0, own, master);
 }
 
-/** For a log that has gone on by itself while the other site was promoted. */
+/** Decides for a log that kept growing while the other site was promoted. */
 function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): Fit | undefined {
   const saveFrom = Math.max(own.start, shared ?? 0, master.cutOffset ?? 0);
   if (shared === undefined) {
@@ -149,7 +152,7 @@ export function hasOtherGeneration(own: OwnLog, { history }: MasterLog): boolean
   return ours !== theirs;
 }
 
-/** Why a cut would not bring back the state that the store had at `offset`. */
+/** Returns the reason why a cut at `offset` would not restore the store's earlier state, if any. */
 function findLastingChange(own: OwnLog, master: MasterLog, offset: number): string | undefined {
   if (offset < own.start) return 'it has removed all that the logs had in common';
   // After a crash, records that the store has applied may count as unconfirmed again.
@@ -157,7 +160,10 @@ function findLastingChange(own: OwnLog, master: MasterLog, offset: number): stri
   return hasDeleted ? 'it has deleted a topic since the logs differ' : undefined;
 }
 
-/** Only a cut saves what it removes. So a log that cannot be cut is replaced only without messages. */
+/**
+ * Cuts the log if possible. Otherwise the log is replaced, but only if it has no messages, because only
+ * a cut saves what it removes.
+ */
 function cutBack(own: OwnLog, at: number): Fit {
   if (at >= own.start && own.isBoundary(at)) return { kind: 'cut', at };
   // With terms, `refuseCut` has shown that none of the messages was confirmed.
@@ -170,7 +176,7 @@ function replaceIfUnused(own: OwnLog, reason: string): Fit {
   return own.hasMessagesFrom(0) ? { kind: 'refuse', reason } : UNUSED;
 }
 
-/** Why following cannot make this log complete. */
+/** Returns the reason why following the master cannot make this log complete, if any. */
 export function findGap(own: OwnLog, { isFeeding, minOffset }: MasterLog): string | undefined {
   if (minOffset === undefined || own.end === 0) return undefined;
   if (own.end < minOffset) return 'the master has deleted what it lacks';
@@ -185,11 +191,14 @@ export function findSharedEnd(own: OwnLog, master: MasterLog): number | undefine
   if (master.history === undefined || master.sharedEnd !== undefined) return master.sharedEnd;
   const ours = { epochs: own.epochs, end: Math.min(own.end, own.exitOffset) };
   const end = commonEnd(ours, master.history, own.rules.areTerms);
-  // Controllers without a history give an empty broker the first epoch again, for other records.
+  // Controllers that lost their data may give an empty broker the first epoch again, for other records.
   return master.hasOtherStart === true && end !== 0 ? undefined : end;
 }
 
-/** A log is replaced only if it is from the past of the same group, or has nothing to keep. */
+/**
+ * Returns why the log must not be replaced. It may be replaced only if it is an old log of the same
+ * group, or has nothing worth keeping.
+ */
 function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (own.start === own.end) return undefined;
   if (master.isFeeding === true) return NO_OVERLAP;
@@ -201,7 +210,7 @@ function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | u
   return own.hasMessagesFrom(0) ? own.rules.lacksPromised : own.rules.findPromise(0, own, master);
 }
 
-/** Without epochs, nothing proves that the log is from this group, so it must have expired. */
+/** A log without epochs cannot prove that it is from this group, so only an expired log qualifies. */
 function isExpiredCopy(own: OwnLog): boolean {
   return (own.saved.origin !== undefined || own.hasJournal()) && own.hasExpired();
 }
@@ -214,11 +223,11 @@ function refuseCut(own: OwnLog, master: MasterLog, shared?: number): string | un
   return own.rules.findPromise(shared ?? 0, own, master);
 }
 
-/** What a group with controllers has confirmed stays, unless the controllers have given it up. */
+/** With controllers, confirmed records must be kept, unless the controllers accepted their loss. */
 export function findConfirmed(offset: number, own: OwnLog, master: MasterLog): string | undefined {
   if (offset < own.confirmOffset && !isGivenUp(offset, own, master)) return own.rules.lacksPromised;
   const exit = own.saved.exit?.offset ?? -1;
-  // Unlike a new copy, a cut does not bring back the queues of a deleted topic.
+  // A cut does not restore the queues of a deleted topic, but copying the log anew does.
   const isCut = findGap(own, master) === undefined;
   return isCut && offset <= exit && own.hasDeletionFrom(exit) ? DELETED_ALONE : undefined;
 }
@@ -232,14 +241,17 @@ function isGivenUp(offset: number, own: OwnLog, master: MasterLog): boolean {
   return (mayGo && lossEpoch !== 0) || !own.hasMessagesFrom(offset);
 }
 
-/** Configured roles confirm without copies, so the past of the store tells what was promised. */
+/**
+ * Returns why the log must not be cut at `cut`. Configured masters confirm records without waiting for
+ * replicas, so the store's saved history must show what was acknowledged.
+ */
 export function findAcknowledged(cut: number, own: OwnLog, master: MasterLog): string | undefined {
   const { acknowledgedEnd = 0, origin, promotedAt } = own.saved;
   if (!own.hasMessagesFrom(cut)) return undefined;
   if (cut < acknowledgedEnd) return own.rules.lacksPromised;
   if (cut > (promotedAt ?? cut)) return undefined;
   if (promotedAt !== undefined && own.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
-  // A master of RocketMQ does not say whether it waits, so the new master's setting counts too.
+  // A RocketMQ master does not say whether it waits for slaves, so check the new master's setting too.
   const wasAwaited = origin === 'sync' || (origin !== undefined && master.isSync === true);
   return wasAwaited ? own.rules.lacksPromised : undefined;
 }

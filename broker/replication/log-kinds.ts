@@ -1,6 +1,7 @@
 /**
- * All that differs between the modes when a log is copied: what shows that two logs are equal, and
- * what was promised. `replication.ts`, `follower.ts` and `log-fit.ts` get one of these rows.
+ * The rules for copying a log that differ between replication modes: how two logs are compared, and
+ * which records must be kept. `replication.ts`, `follower.ts` and `log-fit.ts` get the rules of one
+ * mode.
  */
 import { type Address, DiskError } from '../../runtime/mod.ts';
 import type { AppendStore, LogStore } from '../../store/mod.ts';
@@ -12,9 +13,9 @@ import type { ReplicaState } from './state/replica-state.ts';
 
 export interface LogKind extends FitRules {
   compare(readers: Readers, master: Address, ownEpochs: readonly number[]): Promise<MasterLog>;
-  /** The master has all of this log now. */
+  /** Called when this log has become a prefix of the master's log. */
   noteFitted(state: ReplicaState, store: LogStore & AppendStore, master: MasterLog): void;
-  /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
+  /** The epoch of the record at `offset`. The same epoch at the same offset means the same record. */
   epochAt(state: ReplicaState, offset: number): Epoch | undefined;
   /** Returns the offset at which a new master's epoch begins. Throws `DiskError`. */
   beginEpoch(
@@ -60,7 +61,8 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       const history = await askForHistory(readers, master);
       const hasCommon = history.epochs.some(({ epoch }) => epochs.includes(epoch));
       if (isOther || hasCommon) return { history, hasOtherStart: isOther };
-      // Two brokers that were a configured pair may both have led, and have only records in common.
+      // Two brokers that had configured roles may both have been master, and share records but no
+      // epoch.
       const sharedEnd = await findCommonEnd(readers, master);
       return sharedEnd === undefined ? { history } : { sharedEnd };
     },
@@ -71,13 +73,13 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     epochAt: ({ epochs, exitOffset }, at) => (at < exitOffset ? epochs.at(at) : undefined),
     beginEpoch(state, { minOffset, writtenEnd }, epoch, copies) {
       if (copies > 1) state.keepFormerRank(epoch);
-      // The epoch also covers the records from outside the group.
+      // The new epoch also covers the records that were written outside the group.
       return state.epochs.last === undefined ? minOffset : Math.min(writtenEnd, state.exitOffset);
     },
   },
   dledger: {
     areTerms: true,
-    // Raft never cuts confirmed records. But a group that lost most of its disks has begun again.
+    // Raft never cuts confirmed records, so this happens only if the group lost most of its disks.
     findPromise: (offset, own) =>
       offset < own.confirmOffset && own.hasMessagesFrom(offset) ? RAFT_CONFLICT : undefined,
     lacksPromised: RAFT_CONFLICT,
@@ -87,7 +89,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       const terms = epochs.filter((epoch) => epoch !== PLAIN_EPOCH);
       const history = await askForHistory(readers, master);
       const hasCommon = history.epochs.some(({ epoch }) => terms.includes(epoch));
-      // If a log has only terms, they describe it completely.
+      // If all epochs of a log are Raft terms, comparing the terms is enough.
       if (hasCommon || (terms.length > 0 && terms.length === epochs.length)) return { history };
       return { sharedEnd: await findCommonEnd(readers, master) };
     },
@@ -99,7 +101,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
     },
     epochAt({ epochs }, offset) {
       const found = epochs.at(offset);
-      // A term alone names the record. Brokers may not know where their first term began.
+      // The term alone identifies the record. Brokers may not know where their first term began.
       return found && { ...found, start: 0 };
     },
     beginEpoch(_, store, term) {

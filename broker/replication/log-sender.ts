@@ -1,9 +1,9 @@
 /**
- * Sends the log to one replica, starting at the end of the replica's log, and reads its reports.
+ * Sends the log to one replica, starting where the replica's log ends, and reads the replica's reports.
  *
- * It writes as much as the connection accepts, and continues when the connection has drained. Bytes
- * come from memory while the replica keeps up, and from files when it is behind. Files are loaded in
- * the background first, so that no sender waits for the disk while a replica catches up.
+ * The sender writes as much as the connection accepts, and continues when the connection has drained.
+ * Bytes come from memory while the replica keeps up, and from files when it is behind. Files are loaded
+ * in the background first, so that no producer waits for the disk while a replica catches up.
  */
 import { type Connection, type ConnectionEvents, formatAddress } from '../../runtime/mod.ts';
 import type { Epochs } from './epochs.ts';
@@ -13,18 +13,18 @@ import { encodeHistory, refuse } from './protocols.ts';
 
 /** Maximum bytes of the log in one write. */
 const WRITE_BYTES = 256 * 1024;
-/** This much is loaded from files at a time. Other work runs between two loads. */
+/** Number of bytes loaded from files at a time. Other work runs between two loads. */
 const LOAD_BYTES = 8 * WRITE_BYTES;
-/** A slave that is fewer bytes behind counts as in sync: RocketMQ's `haMaxGapNotInSync`. */
+/** A slave that lags by fewer bytes than this is in sync. RocketMQ calls it `haMaxGapNotInSync`. */
 const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface SenderOwner extends LogProgress {
   readonly epochs: Epochs;
-  /** Whether a replica that has accepted the epochs may copy the log. It is ignored until it may. */
+  /** Whether a replica that has accepted the epochs may copy the log. Until then, it is ignored. */
   admit(replicaId: number): boolean;
-  /** A replica has reported the end of its log. */
+  /** Called when a replica has reported the end of its log. */
   onReport(): void;
-  /** There is a `reason` if this master has ended the connection. */
+  /** Called when the connection ends. `reason` is set if this master closed it. */
   onEnd(sender: LogSender, reason: string | undefined): void;
 }
 
@@ -45,7 +45,7 @@ export class LogSender implements ConnectionEvents {
   readonly #epochs: Epochs | undefined;
   readonly #read: (bytes: Buffer) => number | undefined;
   readonly #lent: { giveBack(): void }[] = [];
-  /** From the first report to the end, while the connection has no unsent bytes. */
+  /** True after the replica's first report, while the connection is open and has no unsent bytes. */
   #mayWrite = false;
   #awaitsRepair = false;
   #isLoading = false;
@@ -77,7 +77,7 @@ export class LogSender implements ConnectionEvents {
     return this.replicaEnd >= 0 && this.behindBytes < GAP_BYTES_MAX;
   }
 
-  /** The log has grown. */
+  /** Sends the new bytes. Call this when the log has grown. */
   send(): void {
     try {
       while (this.#mayWrite && !this.#isLoading) {
@@ -93,7 +93,7 @@ export class LogSender implements ConnectionEvents {
     }
   }
 
-  /** Sends an empty frame if the last frame had an older confirm offset, and no other frame is due. */
+  /** Sends a changed confirm offset in an empty frame, if the connection has been idle for `idleMs`. */
   announce(confirmOffset: number, idleMs: number): void {
     if (confirmOffset === this.#announced || !this.#mayWrite || this.pulse.idleMs < idleMs) return;
     this.#announced = confirmOffset;
@@ -121,7 +121,7 @@ export class LogSender implements ConnectionEvents {
     try {
       const logEnd = this.#read(bytes);
       if (logEnd === undefined || (this.nextOffset < 0 && !this.#begin(logEnd))) return;
-      // A wrong report must not release waiting senders.
+      // Check the offset first: a wrong report must not acknowledge waiting producers.
       this.#requireInLog(Math.max(this.nextOffset, logEnd));
       if (logEnd > this.replicaEnd) this.#pacing.noteReport(logEnd);
       this.replicaEnd = logEnd;
@@ -148,7 +148,7 @@ export class LogSender implements ConnectionEvents {
   #begin(logEnd: number): boolean {
     const { runtime, store } = this.#parts;
     if (this.#epochs !== undefined && !this.#owner.admit(this.replicaId ?? 0)) return false;
-    // An empty replica gets all that there is.
+    // An empty replica gets the log from its oldest record on.
     this.nextOffset = this.#requireInLog(logEnd === 0 ? store.minOffset : logEnd);
     store.rawLog.noteCopies();
     runtime.log.info('A replica follows the log', { replica: this.address, logEnd });
@@ -156,7 +156,10 @@ export class LogSender implements ConnectionEvents {
     return true;
   }
 
-  /** A replica that gets a damaged record connects again, and asks for that record first. */
+  /**
+   * Checks the first record for damage, because a replica that got a damaged record reconnects and asks
+   * for that record first.
+   */
   #checkFirstRecord(): void {
     this.#awaitsRepair = this.#parts.store.rawLog.prepareCopy(this.nextOffset);
     this.#mayWrite = !this.#awaitsRepair;
@@ -180,7 +183,7 @@ export class LogSender implements ConnectionEvents {
     return offset;
   }
 
-  /** Headers, and bytes that are borrowed from the log until they are sent. */
+  /** Returns frame headers and log bytes. The log bytes are borrowed until they are sent. */
   #takeFrames(end: number): Buffer[] {
     const { haTransferBatchSize, mappedFileSizeCommitLog: fileBytes } = this.#parts.config;
     const buffers: Buffer[] = [];

@@ -11,7 +11,7 @@ import { ReceivedLog } from './received-log.ts';
 export class MasterLink implements ConnectionEvents {
   /** The address from which the log comes. */
   readonly master: string;
-  /** `refused`: the logs do not match. Undefined until the master has sent something that decides. */
+  /** `refused` means that the logs do not match. Undefined until the master's data decides this. */
   outcome: 'answered' | 'refused' | undefined;
   readonly pulse: Pulse;
   readonly #parts: LinkParts;
@@ -20,11 +20,11 @@ export class MasterLink implements ConnectionEvents {
   readonly #reason = Promise.withResolvers<string>();
   #connection: Connection | undefined;
   #awaitsHistory: boolean;
-  /** Bytes were received in this turn. */
+  /** Whether bytes were received in this turn. */
   #isFresh = false;
   #reported = -1;
 
-  /** `onHistory` cuts from the log what the master lacks, and throws a `StoreError` if nothing fits. */
+  /** `events.onHistory` must cut what the master lacks, or throw a `StoreError` if no cut helps. */
   constructor(parts: LinkParts, master: string, events: Omit<MasterEvents, 'onLog'>) {
     const { protocol } = parts.logKind;
     this.#parts = parts;
@@ -59,7 +59,7 @@ export class MasterLink implements ConnectionEvents {
 
   tick(): void {
     try {
-      // The disk may have room again, and a quiet master sends nothing that would show it.
+      // Retry refused bytes here: the disk may have room again, and an idle master causes no retry.
       if (this.#received.storeRest()) this.#isFresh = true;
     } catch (error) {
       this.end(reasonOf(error));
@@ -74,7 +74,7 @@ export class MasterLink implements ConnectionEvents {
     const { clock } = this.#parts.runtime;
     this.pulse.lastReadMs = clock.monotonicMs();
     this.outcome = 'answered';
-    // One turn may read many times: all of that is written and reported once.
+    // A turn may have many reads. Their bytes are written and reported once, at the end of the turn.
     if (!this.#isFresh) clock.endOfTurn(this.#settle);
     this.#isFresh = true;
     try {

@@ -1,21 +1,21 @@
 /**
- * Fetches a whole table from a master without a journal. Topics and groups are asked for in pages.
- * RocketMQ up to 5.3.3 and Gantry 0.1 ignore that, and answer with all entries.
+ * Fetches a whole table from a master that keeps no journal. Topics and groups are requested in pages.
+ * RocketMQ up to 5.3.3 and Gantry 0.1 ignore the paging, and answer with all entries.
  *
- * Invariant: a result has every key that the master had at one version. So it shows deletions, which
- * a list of the changes since a cursor would not.
+ * Invariant: a result has every key of one version of the master's table. So the result shows
+ * deletions, which a list of changes since a cursor would not show.
  */
 import { type DataVersion, isSameVersion, versionText } from '../../protocol/bodies/mod.ts';
 import type { RemotingClient, TypedRow } from '../../remoting/mod.ts';
 import { type Address, type Clock, endOfTurn, NetworkError } from '../../runtime/mod.ts';
 
-/** RocketMQ's page sizes. Each request takes the fields that its row names. */
+/** RocketMQ's page sizes. Each request uses only the field that its definition names. */
 const PAGE_SIZE = { maxTopicNum: 2000, maxGroupNum: 2000 };
-/** For a table that comes in one answer: about 700,000 groups. A larger table is not copied. */
+/** Size limit of a table in a single answer: about 700,000 groups. A larger table is not copied. */
 export const TABLE_BYTES_MAX = 256 * 1024 * 1024;
 export const TABLE_MS = 30_000;
 
-/** A master, for as long as this broker follows it. */
+/** The master that this broker polls. It is valid as long as `isFollowed` returns true. */
 export interface PolledMaster {
   readonly clock: Clock;
   readonly client: Pick<RemotingClient, 'request'>;
@@ -26,7 +26,7 @@ export interface PolledMaster {
 type Page<Key extends string> = { dataVersion: DataVersion } & Record<Key, { size: number }>;
 type Totals = { [Name in 'totalTopicNum' | 'totalGroupNum']?: number | undefined };
 
-/** The pages of the table that the answers have under `key`, all of the same version. */
+/** Fetches all pages of a table, all of the same version. Each answer has its entries under `key`. */
 export async function fetchPages<Key extends string, T extends Page<Key>>(
   master: PolledMaster,
   row: TypedRow<object, Totals>,
@@ -46,7 +46,8 @@ export async function fetchPages<Key extends string, T extends Page<Key>>(
     const page = { ...PAGE_SIZE, topicSeq: first, groupSeq: first, dataVersion };
     const { table, size, total } = await fetch(page);
     if (total === undefined || size >= total) return [table];
-    // A change moves entries between pages. Beginning again might never end on a busy master.
+    // If the table changes, fetch it in one piece. A change moves entries between pages, and starting
+    // again might never end on a busy master.
     const hasChanged = version !== undefined && !isSameVersion(version, table.dataVersion);
     if (hasChanged || size === 0 || first + size > total) return [(await fetch({})).table];
     pages.push(table);

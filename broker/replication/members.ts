@@ -5,16 +5,16 @@ import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, NetworkError, SampledWarning, sleep } from '../../runtime/mod.ts';
 import type { LinkParts } from './link.ts';
 
-/** In the runtime info of a replica that cannot follow without a snapshot, and so cannot be fed. */
+/** Key in the runtime info. It marks a replica that needs a snapshot, and so cannot be fed. */
 export const NEEDS_SNAPSHOT = 'needsSnapshot';
-/** Also in the runtime info: the id of a broker, while a name server knows the broker. */
+/** Key in the runtime info for the broker's id. It is present while a name server knows the broker. */
 export const LISTED_ID = 'listedBrokerId';
 const ASK_MS = 200;
-/** Equal disks do not reach a level at the same time. A disk this close to it counts as filling up. */
+/** A disk this close to a threshold counts as filling up, because disks never fill exactly alike. */
 const MARGIN_RATIO = 0.05;
-/** How long a master waits for a broker that is away: it may be restarting, and have room. */
+/** How long a master waits for an unreachable broker, which may be restarting and have room. */
 const AWAY_WAIT_MS = 60_000;
-/** After this time without a check, the wait begins again: the broker may have been back. */
+/** After this long without a check, the wait starts again: the broker may have been up meanwhile. */
 const AWAY_FORGET_MS = 3_600_000;
 const WAITING =
   'This broker lacks its first log files or metadata, and waits for another to take over: start these brokers. To give up what only they have, give them empty stores';
@@ -28,13 +28,15 @@ interface Group extends Pick<LinkParts, 'runtime' | 'store'> {
   readonly findOthers: () => Promise<Others>;
 }
 
-/** Undefined without an answer. RocketMQ and all versions of Gantry know the request. */
+/**
+ * Fetches a broker's runtime info; undefined if it does not answer. All broker versions support this.
+ */
 export async function askForFacts(client: RemotingClient, broker: Address | string) {
   const answer = client.request(broker, brokerRequests.GET_BROKER_RUNTIME_INFO, { header: {} });
   return await answer.then(({ body }) => kvTable.decode(body).table, withoutAnswer);
 }
 
-/** For a broker that only feeds its replicas (`core.ts`). It also resolves when the feeding ends. */
+/** Resolves when no other broker has more data, or when this broker stops feeding (see `core.ts`). */
 export async function whenNoneHasMore(group: Group, isFeeding: () => boolean): Promise<void> {
   const warning = new SampledWarning(group.runtime, WAITING);
   for (; isFeeding(); await sleep(group.runtime.clock, ASK_MS)) {
@@ -56,9 +58,9 @@ function hasMore(facts: ReadonlyMap<string, string>, ownStart: number): boolean 
 }
 
 /**
- * Tells an elected master whether it may remove files early. A single full disk must not cause that, so
- * the master may only if the other disks are filling up too. Otherwise it hands over when it is full. A
- * group is full if the disks of all brokers that answer are filling up, and enough answer for a send.
+ * Tells an elected master whether it may remove log files early. It may only if the other brokers'
+ * disks are filling up too. Otherwise the master hands over when its disk is full. A group counts as
+ * full if enough brokers for a send answer, and all their disks are filling up.
  */
 export function diskCounter(group: Group, find = group.findOthers) {
   let before = { away: '', sinceMs: 0, seenMs: 0 };
@@ -84,7 +86,7 @@ export function diskCounter(group: Group, find = group.findOthers) {
   };
 }
 
-/** The part of this log that the other broker has removed, or not copied yet, counts as used. */
+/** The state of another broker's disk. Parts of this log that the broker lacks count as used space. */
 export async function diskOf({ client, store }: Group, address: string) {
   const facts = await askForFacts(client, address);
   if (facts === undefined) return 'away';
@@ -99,7 +101,7 @@ export async function diskOf({ client, store }: Group, address: string) {
   return usedRatio > store.forcedCleaningRatio - MARGIN_RATIO ? 'fillsUp' : 'hasRoom';
 }
 
-/** From a text such as `Total : 9.8 GiB, Free : 1.2 GiB.`; infinite if there is none. */
+/** Parses the total from a text such as `Total : 9.8 GiB, Free : 1.2 GiB.`; infinite if missing. */
 function totalBytesOf(facts: ReadonlyMap<string, string>): number {
   const [, count, unit] =
     /([\d.]+) ([BKMGTPE])/.exec(facts.get('commitLogDirCapacity') ?? '') ?? [];

@@ -34,13 +34,13 @@ export class MetadataCopy {
   readonly #parts: CopyParts;
   #master: Address | undefined;
   #timer: Timer | undefined;
-  /** Made at the first start, when the files are loaded. A slave also starts when it gets its id. */
+  /** Created at the first `start`, after the files are loaded. A slave restarts when it gets its id. */
   #copy: CopiedTables | undefined;
   /** The current round. A round with a former master may still wait for its timeout. */
   #round: PolledMaster | undefined;
   /** The steps that failed in their last round. */
   readonly #failed = new Set<string>();
-  /** Not taken over yet, because this log may lack the deliveries or the pops that led to them. */
+  /** Fetched offsets that are not applied yet: this log may still lack their deliveries or pops. */
   #earlyDelays: { readonly table: DelayOffsetTable; readonly logEnd: number } | undefined;
   #earlyOffsets: ConsumerOffsetTable | undefined;
 
@@ -48,7 +48,7 @@ export class MetadataCopy {
     this.#parts = parts;
   }
 
-  /** Where the master serves clients; undefined: there is no master. */
+  /** Sets the master's address for clients; undefined means that there is no master. */
   follow(master: Address | undefined): void {
     const [before, now] = [this.#master, master].map((one) => one && formatAddress(one));
     if (before === now) return;
@@ -57,7 +57,7 @@ export class MetadataCopy {
     void this.#copyAll();
   }
 
-  /** The group has another master than before, or none. It may be this broker. */
+  /** Called when the master has changed or is gone. The new master may be this broker. */
   onOtherMaster(): void {
     this.#endRound();
     this.#copy?.onOtherMaster();
@@ -116,7 +116,8 @@ export class MetadataCopy {
     return {
       topics: async () => runFor(master, copy.copyTopics(await topics())),
       groups: async () => runFor(master, copy.copyGroups(await groups())),
-      // A POP group's offset is past its unacknowledged messages, which only the log knows about.
+      // Offsets must wait for the log: a POP group's offset is past unacknowledged messages, which only
+      // the log records.
       offsets: async () => {
         const body = await fetch('GET_ALL_CONSUMER_OFFSET', TABLE_MS);
         const table = await runFor(master, consumerOffsetTable.decodeInSlices(body, 'offsetTable'));
@@ -126,7 +127,7 @@ export class MetadataCopy {
         if (usable !== table) this.#earlyOffsets ??= table;
         if (usable !== undefined) await runFor(master, copy.copyOffsets(usable));
       },
-      // A new master must have the messages that count as delivered, or they would be lost.
+      // Delay offsets must wait for the log, or a failover would lose messages that count as delivered.
       delays: async () => {
         const early = this.#earlyDelays ?? {
           table: delayOffsetTable.decode(await fetch('GET_ALL_DELAY_OFFSET')),
@@ -152,7 +153,7 @@ export class MetadataCopy {
       },
       deletions: async () => {
         const { master: isMaster, masterCommitLogMaxOffset: logEnd } = await fetchStatus();
-        // The lists of a broker that is not the master, or that has another log, prove no deletions.
+        // Remove entries only if the lists came from the master, and its log matches this log.
         if (!isMaster || logEnd < confirmedBefore || !followsLog()) return;
         await copy.removeUnlisted(master, confirmedBefore, logEnd);
       },

@@ -1,4 +1,7 @@
-/** Brokers tell each other what their site has missed as standby, so that no election forgets it. */
+/**
+ * Brokers of a standby site share which messages the site could not copy, so that this survives
+ * elections.
+ */
 import type { Prepared } from './log-fit.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 

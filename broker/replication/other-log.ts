@@ -1,6 +1,7 @@
 /**
- * Notices that the other site has another log. Within a site, equal epochs mean equal records. But a
- * site that was rebuilt, empty or from a backup, restarts its epochs. So records must be compared too.
+ * Detects that the other site's log is unrelated to this log. Within a site, equal epochs mean equal
+ * records. But a site that was rebuilt, empty or from a backup, reuses epochs. So records are compared
+ * too.
  */
 import type { Address } from '../../runtime/mod.ts';
 import type { QueueStore } from '../../store/mod.ts';
@@ -19,7 +20,7 @@ export async function isOtherLog(
   const { minOffset = 0, minOffsetMs = Infinity } = master;
   const shared = findSharedEnd(own, master);
   if (shared === undefined) return own.end > minOffset;
-  // Only a promotion explains that all records which this log still has are different.
+  // No record that this log still has is shared. That is normal only after a promotion.
   if (shared <= own.start) return shared === 0 || !hasOtherGeneration(own, master);
   const last = findRecordBefore(readers.store, shared);
   if (last === undefined) return false;
@@ -29,7 +30,10 @@ export async function isOtherLog(
   return isNewer && hasOtherGeneration(own, master);
 }
 
-/** The journal has several records a second, so the search reads little. Undefined after damage. */
+/**
+ * Finds the last record before `end`; undefined if the log is damaged. The search reads little, because
+ * the journal has several records a second.
+ */
 function findRecordBefore(store: QueueStore, end: number): number | undefined {
   const { rawLog } = store;
   if (end === store.writtenEnd) return rawLog.lastRecord();

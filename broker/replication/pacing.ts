@@ -1,30 +1,33 @@
 /**
- * Decides when one replica gets the new bytes of the log. A write and its report cost both brokers as
- * much as many messages do. So a replica that the quorum does not need gets larger and rarer batches.
+ * Decides when one replica gets the new bytes of the log. One write and its report cost both brokers as
+ * much as many messages do. So a replica that the quorum does not need gets larger batches, less often.
  *
- * Nothing here knows the quorum rule: a replica is surplus if its last report came when other replicas
- * had already made those bytes safe. It is needed again as soon as the other replicas are late.
+ * This file does not know the quorum rule. A replica is surplus if other replicas had already made its
+ * bytes safe when its last report arrived. It stops being surplus as soon as the other replicas are
+ * late.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 
 export interface Pace {
   /** The time between two batches of a surplus replica. */
   readonly periodMs: number;
-  /** How often the other replicas are checked. If they stop, a sender loses at most twice this time. */
+  /**
+   * Time between checks of the other replicas. If they stall, a sender waits at most twice this long.
+   */
   readonly checkMs: number;
 }
 
 export const REPLICA_PACE: Pace = { periodMs: 10, checkMs: 2 };
-/** No sender ever needs a standby, so nothing is checked between its batches. */
+/** Senders never wait for a standby site, so no checks are needed between its batches. */
 export const STANDBY_PACE: Pace = { periodMs: 25, checkMs: 25 };
-/** Nothing is held back before the log has grown for this long without a pause: it would save little. */
+/** Bytes are held back only after the log has grown steadily for this long. Earlier, it saves little. */
 export const STEADY_MS = 50;
 
 export interface LogProgress {
   readonly pace: Pace;
-  /** How much of the log replicas may get. */
+  /** Log offset up to which bytes may be sent to replicas. */
   sendableEnd(): number;
-  /** How much of the log needs no further copy; 0 if every replica must get the log at once. */
+  /** Log offset up to which the quorum has the log; 0 if every replica must get the log at once. */
   quorumEnd(): number;
 }
 
@@ -37,17 +40,17 @@ export class Pacing {
   #steadyFromMs = Number.POSITIVE_INFINITY;
   /** Runs while bytes are held back. */
   #timer: Timer | undefined;
-  /** What the other replicas must have at the next check. */
+  /** Log offset that the other replicas must have reached at the next check. */
   #awaitedEnd = 0;
 
-  /** After `holdsBack` has returned true, `send` is called to ask again. */
+  /** If `holdsBack` has returned true, `send` is called later, and should call `holdsBack` again. */
   constructor(clock: Clock, progress: LogProgress, send: () => void) {
     this.#clock = clock;
     this.#progress = progress;
     this.#send = send;
   }
 
-  /** The replica has more than before. Call this before the report counts for the quorum. */
+  /** Notes the replica's progress. Call this before the report counts for the quorum. */
   noteReport(logEnd: number): void {
     this.#isSurplus = logEnd > 0 && logEnd <= this.#progress.quorumEnd();
   }
@@ -59,7 +62,7 @@ export class Pacing {
     this.#sentMs = nowMs;
   }
 
-  /** Whether new bytes should wait for more. */
+  /** Whether the new bytes should be held back to form a larger batch. */
   holdsBack(): boolean {
     if (!this.#isSurplus || this.#sentMs < this.#steadyFromMs) return false;
     const { checkMs, periodMs } = this.#progress.pace;
@@ -71,7 +74,7 @@ export class Pacing {
     return true;
   }
 
-  /** After a long turn, the reports of other replicas may have come and still be unread. */
+  /** Checks after the input is read: after a long turn, reports of other replicas may be waiting. */
   readonly #checkAfterInput = (): void => this.#clock.endOfTurn(this.#check);
 
   readonly #check = (): void => {

@@ -22,29 +22,29 @@ import type { Epoch, LogHistory } from './epochs.ts';
 
 const [HANDSHAKE, TRANSFER] = [1, 2];
 const HELLO_BYTES = 16;
-/** A value of the first flag, which only a Gantry master gets: see `Hello`. */
+/** A value of the first flag that is sent only to a Gantry master; see `Hello`. */
 const CAN_BE_FENCED = 2;
 const HISTORY_BYTES = 20;
 const EPOCH_BYTES = 12;
-/** RocketMQ's own replicas take no larger frames. */
+/** Maximum frame size. RocketMQ's replicas accept no larger frames. */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
-/** Larger than any frame or record, so only records that the store refuses can fill the buffer. */
+/** Buffer limit. It exceeds any frame or record, so only records that the store refuses reach it. */
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
 const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };
 
 export interface Hello {
   readonly replicaId: number;
-  /** Whether the replica tells the controllers at once that it left its master, and where its log ends. */
+  /** Whether the replica at once tells the controllers when it leaves its master, with its log end. */
   readonly canBeFenced?: boolean;
 }
 
-/** What a replica gets. The plain protocol has only `onLog`. */
+/** The events that a replica gets from its master. The plain protocol uses only `onLog`. */
 export interface MasterEvents {
   onHistory(history: LogHistory): void;
   /** The epoch of the bytes that follow. */
   onEpoch(epoch: number, start: number): void;
-  /** Does not wait for the rest of the frame. `bytes[start, end)` is valid only during the call. */
+  /** Gets log bytes as they arrive, even within a frame. They are valid only during the call. */
   onLog(logOffset: number, bytes: Buffer, start: number, end: number): void;
   onConfirmed(logOffset: number): void;
 }
@@ -77,7 +77,7 @@ export class Protocol {
     return header;
   }
 
-  /** The returned function reads one connection, and returns the newest complete report. */
+  /** Creates the parser for one replica's connection. The parser returns the newest complete report. */
   readReplica(onHello: (hello: Hello) => void): (bytes: Buffer) => number | undefined {
     const frames = new FrameBuffer();
     let newest: number | undefined;
@@ -96,7 +96,7 @@ export class Protocol {
     };
   }
 
-  /** The returned function reads one connection. */
+  /** Creates the parser for one connection to a master. */
   readMaster(events: MasterEvents): (bytes: Buffer) => void {
     const { headerBytes, offsetAt, sizeAt } = this.#layout;
     const frames = new FrameBuffer();
@@ -152,7 +152,9 @@ export class FrameBuffer {
     this.length -= count;
   }
 
-  /** `take` returns the end of the frame at `at`, or `at` if that frame is not complete. */
+  /**
+   * Splits the input into frames. `take` returns the end of the frame at `at`, or `at` if incomplete.
+   */
   cut(bytes: Buffer, take: (bytes: Buffer, at: number) => number): void {
     const isFresh = this.length === 0;
     if (!isFresh) this.add(bytes, 0, bytes.length);
@@ -205,7 +207,7 @@ function requireSize(bytes: number): number {
   return refuse(`it sends no log: a frame of ${bytes} bytes`);
 }
 
-/** Ends the connection, from within the code that reads or writes it. */
+/** Throws a `StoreError`, which ends the connection that is being read or written. */
 export function refuse(reason: string): never {
   throw new StoreError('Unreadable', reason);
 }

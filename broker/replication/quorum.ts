@@ -1,6 +1,6 @@
 /** The rule for how many copies a record needs. It is read in every turn, so nothing here allocates. */
 
-/** A record is confirmed when `votes` of these brokers have it. With more votes than voters, none is. */
+/** A record is confirmed when `votes` of the `voters` have it. Never, if `votes` exceeds the voters. */
 export interface Rule {
   readonly voters: readonly number[];
   readonly votes: number;
@@ -9,9 +9,9 @@ export interface Rule {
 export interface Quorum extends Rule {
   /** Rules that the electors may adopt at any moment. A record must meet them too. */
   readonly next?: readonly Rule[];
-  /** A sender also waits until this many brokers of any kind have its message, the master included. */
+  /** Number of brokers, voters or not, that must have a message before its sender is answered. */
   readonly copies: number;
-  /** Sends are refused while fewer brokers are in sync. */
+  /** Sends are refused while fewer than this many brokers are in sync. */
   readonly inSyncMin: number;
   /** Whether senders would wait only for a majority, if all connected replicas were voters. */
   readonly toleratesLag?: boolean;

@@ -1,7 +1,7 @@
 /**
- * Cuts the log that a master sends into whole records and stores them. Bytes are copied once, into
- * the store; only a record that is cut in two is put together first. Of the blank at the end of
- * a file, which can be almost as large as the file, only the first bytes are kept.
+ * Splits the log bytes from a master into whole records and stores them. Bytes are copied once, into
+ * the store. Only a record that arrives in pieces is assembled first. The blank record at the end of a
+ * file can be almost as large as the file, so only its first bytes are kept.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { BLANK_BYTES, isBlankAt, type ReplicaStore, sizeAt } from '../../store/mod.ts';
@@ -11,7 +11,7 @@ export class ReceivedLog {
   readonly #store: ReplicaStore;
   /** The beginning of a record whose end has not come. */
   readonly #rest = new FrameBuffer();
-  /** Bytes of a blank that have come and are not in `#rest`. */
+  /** Number of received bytes of a blank record that were not kept in `#rest`. */
   #droppedBytes = 0;
 
   constructor(store: ReplicaStore) {
@@ -29,7 +29,7 @@ export class ReceivedLog {
     if (at < end) this.#rest.add(bytes, store.appendRecords(bytes, at, end), end);
   }
 
-  /** Offers the store the bytes that it has refused. Returns whether it takes any. Throws `StoreError`. */
+  /** Retries the bytes that the store refused. Returns whether any were stored. Throws `StoreError`. */
   storeRest(): boolean {
     const { bytes, length } = this.#rest;
     if (length === 0) return false;
@@ -49,7 +49,7 @@ export class ReceivedLog {
     const hasSize = this.#rest.length >= BLANK_BYTES;
     const size = hasSize ? sizeAt(view, 0) : BLANK_BYTES;
     const missing = size - this.#rest.length - this.#droppedBytes;
-    // If nothing is missing, a busy store has refused a complete record.
+    // If no bytes are missing, `#rest` holds a complete record that the busy store refused.
     const stop = missing > 0 ? Math.min(end, start + missing) : end;
     if (missing > 0 && hasSize && isBlankAt(view, 0)) this.#droppedBytes += stop - start;
     else this.#rest.add(bytes, start, stop);

@@ -1,9 +1,9 @@
 /**
- * Decides who may use the replication port, before a byte of the log is sent.
+ * Decides who may use the replication port, before any byte of the log is sent.
  *
- * A replica first asks its master on the remoting port, where requests are checked. The answer says
- * whether the port takes TLS and, with authentication, has a ticket for one connection. RocketMQ's
- * replicas know neither, and a RocketMQ master would take a TLS handshake for an offset. So a
+ * A replica first asks its master on the remoting port, which checks access. The answer says whether
+ * the replication port accepts TLS. If authentication is on, it also has a ticket for one connection.
+ * RocketMQ supports neither, and a RocketMQ master would mistake a TLS handshake for an offset. So a
  * replica uses only what its master has offered.
  */
 import { clientTlsOf, overTls, plainOf, serverTlsOf, serveTls } from '../../remoting/mod.ts';
@@ -12,14 +12,14 @@ import { formatAddress, SampledWarning } from '../../runtime/mod.ts';
 import type { LinkParts } from './link.ts';
 import type { Prepared } from './log-fit.ts';
 
-/** Both replication protocols begin with a zero. */
+/** The first byte of TLS and of a ticket. Both replication protocols begin with a zero instead. */
 const [TLS_START, TICKET_START] = [0x16, 0x54];
 const TICKET_BYTES = 1 + 32;
 const TICKET_MS = 60_000;
 const TICKETS_MAX = 256;
 const DIAL_MS = 3000;
 const OPENING_MS_MAX = 10_000;
-/** A further connection replaces the oldest. */
+/** Maximum number of connections that await admission. One more replaces the oldest. */
 const OPENINGS_MAX = 32;
 const ADVICE = 'Replicas of RocketMQ need replicationPortOpen=true';
 export const NO_TICKET = `it has no valid ticket. ${ADVICE}`;
@@ -38,7 +38,8 @@ export class ReplicaGate {
     const { config, runtime } = parts;
     this.#parts = parts;
     this.#refusals = new SampledWarning(runtime, 'Refused a connection to the replication port');
-    // A self-signed certificate is offered only if TLS is enforced: a replica that verifies would stop copying.
+    // Offer a self-signed certificate only if TLS is enforced: replicas that verify it would stop
+    // copying.
     if (config['tls.server.certPath'] !== '' || config['tls.server.mode'] === 'enforcing') {
       this.#tls = serverTlsOf(runtime, config);
     }
@@ -59,7 +60,7 @@ export class ReplicaGate {
   accept(connection: Connection, admit: (one: Connection) => ConnectionEvents): ConnectionEvents {
     const [{ clock }, tls] = [this.#parts.runtime, this.#tls];
     if (tls === undefined && !this.#parts.config.authenticationEnabled) return admit(connection);
-    // False if the connection was admitted or refused before.
+    // Ends the wait for admission. Returns false if the connection was already admitted or refused.
     const leave = (): boolean => {
       timer.cancel();
       return this.#openings.delete(refuse);
@@ -72,7 +73,7 @@ export class ReplicaGate {
     const [oldest] = this.#openings;
     if (this.#openings.size >= OPENINGS_MAX) oldest?.(`${OPENINGS_MAX} newer ones wait`);
     this.#openings.add(refuse);
-    // Reads the connection itself, and then the connection inside its TLS.
+    // Used first for the plain connection, and again for the decrypted stream if TLS begins.
     const read = (stream: Connection): ConnectionEvents => {
       const isSecure = stream !== connection;
       let all: Buffer = Buffer.alloc(0);
@@ -122,7 +123,10 @@ export class ReplicaGate {
   }
 }
 
-/** The replica's side. It uses TLS if its master offers it, and it has `useTLS` or enforces TLS. */
+/**
+ * Connects a replica to its master. It uses TLS if the master offers TLS, and the replica has `useTLS`
+ * set or enforces TLS.
+ */
 export function replicaDialer({ config, runtime }: LinkParts) {
   const useTLS = config.useTLS || config['tls.server.mode'] === 'enforcing';
   const tls = clientTlsOf(runtime, { ...config, useTLS });

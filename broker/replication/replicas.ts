@@ -7,9 +7,9 @@ import { REPLICA_PACE, STANDBY_PACE } from './pacing.ts';
 import { reachedBy } from './quorum.ts';
 import { NO_TICKET, ReplicaGate } from './replica-gate.ts';
 
-/** Connections that do not follow the log yet. A further connection replaces the oldest. */
+/** Maximum number of connections that do not follow the log yet. One more replaces the oldest. */
 const NEWCOMERS_MAX = 32;
-/** A standby has one connection, but its former leaders may not know of their successor yet. */
+/** Limit of connections from the standby site. It needs one, but former leaders may still connect. */
 const OTHER_SITE_MAX = 4;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 const BY_SENDER = { endOf: ({ replicaEnd }: LogSender) => replicaEnd };
@@ -17,7 +17,7 @@ const CLOSED = 'Closed the connection of a replica';
 const NO_PORT = 'Cannot listen for replicas: this broker has none until `haListenPort` is free';
 
 export class Replicas {
-  /** The oldest first. If a replica has two connections, the newer counts: the older is about to close. */
+  /** Oldest first. If a replica has two connections, the newer one counts; the older will soon close. */
   senders: readonly LogSender[] = [];
   /** The connections of a standby. They get only confirmed records, and no producer waits for them. */
   #ofOtherSite: readonly LogSender[] = [];
@@ -26,7 +26,7 @@ export class Replicas {
   readonly #gate: ReplicaGate;
   readonly #noPort: SampledWarning;
   #listener: Promise<Listener | undefined> | undefined;
-  /** A broker that is elected again starts while its port is still closing. */
+  /** Set while the port is closing. A broker that is elected again may start during that time. */
   #closing: Promise<void> | undefined;
   #isPortHeld = false;
   #isPortTaken = false;
@@ -36,7 +36,7 @@ export class Replicas {
     this.#parts = parts;
     this.#gate = new ReplicaGate(parts);
     this.#noPort = new SampledWarning(parts.runtime, NO_PORT);
-    // Anybody can open any number of connections that do not follow.
+    // Sample this warning, because anybody can open any number of connections that never follow.
     const strangers = new SampledWarning(parts.runtime, CLOSED);
     const onEnd = (sender: LogSender, reason?: string): void => {
       this.senders = this.senders.filter((other) => other !== sender);
@@ -50,7 +50,7 @@ export class Replicas {
     parts.store.observe({ onWatermark: () => this.send() });
   }
 
-  /** The log has grown. */
+  /** Sends the new bytes to all replicas. Call this when the log has grown. */
   send(): void {
     for (const sender of this.senders) sender.send();
     for (const sender of this.#ofOtherSite) sender.send();
@@ -70,22 +70,24 @@ export class Replicas {
     return sender;
   }
 
-  /** Whether a connected standby has the log up to `end`, and the rest is on its way. */
+  /** Whether the standby has the log up to `end`, and the rest is sent. True if none is connected. */
   isAtOtherSite(end: number): boolean {
     const sender = this.#ofOtherSite.at(-1);
     if (sender === undefined) return true;
     return sender.replicaEnd >= end && sender.nextOffset >= this.#parts.store.appendedEnd;
   }
 
-  /** For a broker that can be elected at any time. Rejects with a `NetworkError` if the port is in use. */
+  /**
+   * Keeps the port open, for a broker that may be elected. Rejects with `NetworkError` if it is in use.
+   */
   holdPort(): Promise<Listener> {
     this.#isPortHeld = true;
     return this.#open();
   }
 
   /**
-   * What a replica needs to connect. A port that was in use is tried again only now: a broker without
-   * replicas must not take the port from a neighbour that restarts.
+   * Returns what a replica needs to connect. If the port was in use, this is the only retry to open it:
+   * a broker without replicas must not take the port from another broker that is restarting.
    */
   offer(isForBroker: boolean) {
     if (this.#isPortTaken && this.#listener !== undefined) this.#listen();
@@ -112,13 +114,13 @@ export class Replicas {
     this.dropAll('this broker is no longer their master');
   }
 
-  /** From now on, the reports of these replicas no longer count. */
+  /** Closes all connections. The reports of these replicas stop counting at once. */
   dropAll(reason: string): void {
     for (const sender of this.#all) sender.end(reason);
     this.senders = [];
   }
 
-  /** The connected replicas still need the log from here on; infinite if there are none. */
+  /** The lowest log offset that a connected replica still needs; infinite if none is connected. */
   neededFrom(): number {
     const needed = this.#all.map((one) => (one.replicaEnd > 0 ? one.replicaEnd : one.nextOffset));
     return Math.min(...needed.filter((offset) => offset >= 0));

@@ -8,7 +8,7 @@ export function observeReplication(metrics: BrokerMeter, replication: Replicatio
     value === false ? [] : [{ labels: { broker_group: config.brokerName }, value }];
   metrics.gantry_broker_master.observe(() => show(Number(role.isMaster)));
   metrics.gantry_replication_lag_bytes.observe(() => {
-    // A connection that has not reported the end of its log may not be a replica at all.
+    // Skip connections that have not reported a log end: they may not be replicas at all.
     const replicas = replication.replicas.senders.filter(({ replicaEnd }) => replicaEnd >= 0);
     return show(role.isMaster && Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes)));
   });

@@ -1,4 +1,4 @@
-/** Requests about replication: of the other brokers of a group, of controllers and of operators. */
+/** Handles replication requests from the other brokers of the group, controllers and administrators. */
 import {
   compactedOffer,
   epochCache,
@@ -24,9 +24,8 @@ const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecision
 
 interface Parts {
   readonly replication: Replication;
-  /** Port to the light queues. */
   readonly light: { prepareReplica(): Promise<void> };
-  /** A broker that only logs refusals also serves requests that no broker has signed. */
+  /** Whether a broker signed the request. With `accessLogOnly`, unsigned requests get here too. */
   readonly isFromBroker: (command: Command) => boolean;
 }
 
@@ -38,7 +37,7 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
     masterFlushOffset: store.writtenEnd,
   };
   return {
-    // Slaves ask without an address. A slave has no log to offer.
+    // A slave's request has no `masterHaAddress`. Only a leading broker offers its log in return.
     EXCHANGE_BROKER_HA_INFO: ({ header }) => {
       requireOwnGroup(config, header.brokerName);
       const offersLog = replication.isLeading && header.masterHaAddress === undefined;
@@ -96,12 +95,12 @@ async function prepareAtMaster(
   if (core.isFeeding) return { isFeeding: true };
   if (!needsSnapshot && journal().isOn) return {};
   const [snapshot] = await Promise.all([journal().writeSnapshot(), light.prepareReplica()]);
-  // The replicas of a standby hear of no election here, so no election may cut their snapshot.
+  // Wait until no election can cut the snapshot: a standby's replicas would not hear of the election.
   if (isOtherSite && snapshot !== undefined) await journal().safe();
   return { ...snapshot };
 }
 
-/** A standby writes nothing, so it has a snapshot only while the primary writes one for it. */
+/** A standby cannot write a snapshot, so it must ask the primary to write one. */
 async function prepareAtStandby(
   { follower, store }: Replication,
   wanted: Wanted,
@@ -141,7 +140,7 @@ export function roleHandlers(replication: Replication): GroupHandlers {
   const { brokerClusterName: clusterName, brokerName } = config;
   let masterFlushOffset = 0;
   return {
-    // Only shown: before a slave follows a master, it compares its whole log with the master's.
+    // The value is only displayed. A slave compares its whole log before it follows a master.
     RESET_MASTER_FLUSH_OFFSET: ({ header }) => {
       if (!role.isMaster) masterFlushOffset = header.masterFlushOffset;
       return {};
@@ -171,7 +170,8 @@ export function roleHandlers(replication: Replication): GroupHandlers {
     ...elections.handlers,
 
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
-      // An old DNS record has led here. The controller looks the name up again.
+      // If an old DNS record led here, close the connection, so that the controller resolves the name
+      // again.
       if ((request.header.brokerName ?? brokerName) !== brokerName) request.connection.destroy();
       else void elections.handlers.NOTIFY_BROKER_ROLE_CHANGED?.(request);
       return {};
@@ -179,7 +179,7 @@ export function roleHandlers(replication: Replication): GroupHandlers {
   };
 }
 
-/** This broker may have got the address of a broker of the caller's group. */
+/** Refuses a caller from another group. This broker may have got a former address of that group. */
 export function requireOwnGroup({ brokerName }: { brokerName: string }, caller = brokerName): void {
   if (caller === brokerName) return;
   const reason = `this broker belongs to ${brokerName}`;

@@ -1,6 +1,6 @@
 /**
- * Replication as the rest of the broker sees it, in every mode. It drives the state machine in
- * `core.ts`: it adds the facts to each event, and carries the effects out.
+ * The interface of replication to the rest of the broker, in every mode. It drives the state machine in
+ * `core.ts`: it adds the current facts to each event, and carries out the effects.
  */
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient, withinGroup } from '../../remoting/mod.ts';
@@ -30,9 +30,9 @@ const TOO_FEW_REPLICAS =
 const ALONE =
   'Too few brokers copy the log: stepping down. See their logs, and check that they reach these ports';
 
-/** Ports to the registration and the group port, which are created later. */
+/** Callbacks to the registration and to the group address's server, which are created later. */
 export interface MembershipPorts {
-  /** The group has a new master, perhaps this broker. After the first, clients may find this broker. */
+  /** Called for each new master, which may be this broker. The first call lets this broker register. */
   readonly onMaster: (isFirst: boolean) => void;
   readonly onCutOff: () => void;
   /** Whether a name server has this broker in its routes. */
@@ -66,25 +66,27 @@ export class Replication<Source extends Elections = Elections> {
   readonly core: ReplicaCore;
   readonly state: ReplicaState;
   readonly epochs: Epochs;
-  /** The first runs while this broker is the master, the second while it is a slave. */
+  /** `replicas` runs while this broker is the master, `follower` while it is a slave. */
   readonly replicas: Replicas;
   readonly follower: Follower;
   /** For short requests to the controllers and the other brokers. */
   readonly client: RemotingClient;
   /** Set by the part that knows the other brokers: the elections, or the client of the name servers. */
   findOthers = (): Promise<Others> => Promise.resolve(undefined);
-  /** The id of this broker as an elected master's slave; 0 until it has one. */
+  /** The broker id to use as the slave of an elected master; 0 until the id is assigned. */
   ownId = 0;
   /** The highest log offset that this master has acknowledged, whichever slaves were in sync then. */
   acknowledgedEnd = 0;
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
   lastLoss: LogLoss | undefined;
-  /** Whether the next takeover may lose such messages, whatever its own election says. */
+  /**
+   * Whether the next takeover may lose messages that consumers have read, whatever the election says.
+   */
   mayLackTail = false;
-  /** The generation that this process has begun with the whole log of the other site. */
+  /** The generation in which this process took over from the other site with the complete log. */
   switchedGeneration: number | undefined;
   readonly #parts: ReplicationParts;
-  /** What ends the timers, clients and ports of the elections; undefined after `stop`. */
+  /** Functions that stop the timers, clients and ports of the elections; undefined after `stop`. */
   atStop: (() => Promise<void> | void)[] | undefined = [];
   /** The replicas that have accepted a log with a `formerRank` in this epoch. */
   readonly #accepters = new Set<number>();
@@ -108,9 +110,10 @@ export class Replication<Source extends Elections = Elections> {
     this.follower = new Follower(parts, this.state);
     this.replicas = new Replicas(parts, {
       epochs: this.epochs,
-      // With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow.
+      // With SYNC_FLUSH, send only synced bytes. Otherwise a slave could be ahead after a power cut,
+      // and would refuse to follow.
       sendableEnd: () => (this.elections.isSync ? this.#storedEnd : store.writtenEnd),
-      // Without such copies, any replica may become the master with only what it has.
+      // If no copies are required, any replica may be elected as it is, so none may be held back.
       quorumEnd: () => (this.requiredCopies > 0 ? this.#replicatedEnd : 0),
       admit: (replicaId) => this.#admit(replicaId),
       onReport: () => this.#onReport(),
@@ -120,7 +123,7 @@ export class Replication<Source extends Elections = Elections> {
     if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
     this.client = this.createClient();
     this.elections = new Kind(this);
-    // Not earlier: the new boot id would hide a power cut that the elections have yet to note.
+    // Save the boot id only here. Saved earlier, it would hide a power cut from the elections.
     this.state.note({});
   }
 
@@ -144,7 +147,7 @@ export class Replication<Source extends Elections = Elections> {
     await Promise.all(atStop.map(async (end) => await end()));
   }
 
-  /** This broker has won an election. Returns false if its disk keeps it from leading. */
+  /** Called when this broker has won an election. Returns false if its disk keeps it from leading. */
   lead(epoch: number, mayUseReserve: boolean, logged: Facts): boolean {
     const { role, runtime, store } = this;
     const logEnd = store.writtenEnd;
@@ -154,7 +157,7 @@ export class Replication<Source extends Elections = Elections> {
     return this.isLeading;
   }
 
-  /** This broker has won an election, but its site may not write. */
+  /** Called when this broker has won an election, but its site may not write. */
   standBy(epoch: number): void {
     const { follower, runtime, state, store } = this;
     this.mayLackTail ||= state.logState === 'mayLackTail' || (follower.lossEpoch ?? epoch) >= epoch;
@@ -164,7 +167,8 @@ export class Replication<Source extends Elections = Elections> {
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
-    // This broker may cut its log and copy other records, which its former master has not confirmed.
+    // Reset, because this broker may cut its log and copy records that its former master never
+    // confirmed.
     follower.confirmedByMaster = 0;
     runtime.log.info('This broker leads a standby', {
       masterEpoch: epoch,
@@ -203,7 +207,8 @@ export class Replication<Source extends Elections = Elections> {
     this.step({ kind: 'tick', elapsedMs });
     if (!role.isMaster && !this.core.isStandingBy) return;
     for (const sender of replicas.senders) sender.announce(store.confirmOffset, elapsedMs);
-    // What this master wrote outside the group belongs to the group once a quorum has some of it.
+    // Records that this master wrote outside the group become the group's once a quorum has any of
+    // them.
     const { exit } = state.saved;
     const isShared = role.isMaster && this.#confirmLimit > (exit?.offset ?? Infinity);
     if (isShared) state.note({ exit: undefined });
@@ -220,12 +225,12 @@ export class Replication<Source extends Elections = Elections> {
     return this.core.epoch >= 0;
   }
 
-  /** Whether this process has not had the whole log of its elected master yet. */
+  /** Whether this replica has not yet caught up with its elected master since the process started. */
   get isCatchingUp(): boolean {
     return this.hasElections && !this.role.isMaster && this.follower.logState !== 'complete';
   }
 
-  /** The copies that every confirmed record has; 0 if an election may lose records. */
+  /** Minimum number of copies of each confirmed record; 0 if an election may lose records. */
   get requiredCopies(): number {
     const { inSyncMin, votes } = this.elections.quorum;
     return votes > 0 ? inSyncMin : 0;
@@ -239,7 +244,7 @@ export class Replication<Source extends Elections = Elections> {
   /** The confirm offset by the quorum rule. */
   readonly findConfirmed = (): number => Math.min(this.#confirmLimit, this.#storedEnd);
 
-  /** The log offset up to which senders may be answered. The caller must answer them all. */
+  /** Returns the log offset up to which senders may be answered. The caller must answer all of them. */
   takeSafeEnd(): number {
     const end = this.safeEnd;
     assert(end <= this.store.writtenEnd, 'acknowledgements only of what is written');
@@ -251,13 +256,14 @@ export class Replication<Source extends Elections = Elections> {
     return Math.min(this.#storedEnd, this.#replicatedEnd);
   }
 
-  /** How long senders wait at present, and the answer that they get after that time. */
+  /** The current timeout for waiting senders, and the answer that they get when it expires. */
   get sendTimeout(): SendTimeout {
     const { config, store } = this;
     const { FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SYSTEM_ERROR } = responseCodes;
     const awaitsSlaves = this.#replicatedEnd < store.flushedEnd;
     const timeoutMs = awaitsSlaves ? config.slaveTimeout : config.syncFlushTimeout;
-    // Clients treat the two other codes as success, but the next master may not have the message.
+    // Use SYSTEM_ERROR if the next master may lack the message: clients treat the other codes as
+    // success.
     return this.hasElections && this.#replicatedEnd < store.writtenEnd
       ? { timeoutMs, code: SYSTEM_ERROR, remark: NO_QUORUM }
       : { timeoutMs, code: awaitsSlaves ? FLUSH_SLAVE_TIMEOUT : FLUSH_DISK_TIMEOUT };
@@ -297,7 +303,7 @@ export class Replication<Source extends Elections = Elections> {
       this.state.noteComplete();
       this.follower.metadataCopy.onOtherMaster();
       admission.onElected();
-      // The last copy of the old master's table may be older than its messages.
+      // The last copy of the old master's topic table may lack topics that already have messages.
       if (!journal().isOn || hasLostTables) restoreTopics(topics, store, runtime.log);
       topics.beginEpoch(this.core.epoch);
       role.become(0);
@@ -314,13 +320,14 @@ export class Replication<Source extends Elections = Elections> {
     },
     standBy: (_, { store, topics }) => {
       topics.beginEpoch(this.core.epoch);
-      // Missing tables come with a snapshot of the primary.
+      // Missing tables stay marked as missing until a snapshot from the primary brings them.
       if (this.state.saved.lack !== 'tables') this.state.noteComplete();
       this.replicas.start();
       store.confirm();
     },
     becomeSlave: (_, { admission, role }) => {
-      // A slave refuses messages for another reason.
+      // Reset the in-sync check: a slave refuses messages because of its role, not for lack of
+      // replicas.
       admission.inSync(1, 1);
       if (!role.isMaster) this.replicas.stop();
       role.become(this.ownId);
@@ -348,7 +355,7 @@ export class Replication<Source extends Elections = Elections> {
     holdSends: ({ successor, why }, { admission, journal, runtime: { log }, store }) => {
       this.#handOver = Promise.withResolvers();
       admission.beginHandOver();
-      // A full disk is a reason to hand over, and takes no more records.
+      // The disk may be full, which is one reason for a hand-over. Then the journal cannot be written.
       if (store.isWritable) journal().flush();
       if (why === undefined) return;
       log.warn('Handing over', { successor, why });
@@ -374,7 +381,7 @@ export class Replication<Source extends Elections = Elections> {
     recheckWaiting: (_, { schedule }) => schedule(),
   };
 
-  /** The whole log of this broker becomes the log of the group. */
+  /** Begins and saves a new epoch. The whole log of this broker becomes the log of the group. */
   #saveEpoch(epoch: number, mayUseReserve: boolean): Event {
     const { logKind, runtime, store } = this.#parts;
     const { epochs, follower, state } = this;
@@ -409,17 +416,19 @@ export class Replication<Source extends Elections = Elections> {
     return this.mayLackTail || this.state.logState === 'mayLackTail' || (isFeeding && !isStandby);
   }
 
-  /** The replicas of a standby may have what this broker has cut, so they must compare logs again. */
+  /** Called when a standby's elected broker has cut its log. Its replicas must compare logs again. */
   #onLost(from: number): void {
     if (!this.core.isStandingBy) return;
     this.acknowledgedEnd = Math.min(this.acknowledgedEnd, from);
     this.replicas.dropAll('its log must be compared again');
   }
 
-  /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */
+  /**
+   * Schedules end-of-turn work only if the report releases a sender or consumer. Most reports do not.
+   */
   #onReport(): void {
     const { schedule, store } = this;
-    // A master whose log no election has accepted learns from a slave that it has lost nothing.
+    // Without elections, a slave that follows is the proof that this master has lost no records.
     if (!this.hasElections) this.state.noteComplete();
     const confirmsMore = Math.min(this.#confirmLimit, store.writtenEnd) > store.confirmOffset;
     if (confirmsMore || Math.min(this.#storedEnd, this.#replicatedEnd) > this.acknowledgedEnd) {
@@ -436,7 +445,7 @@ export class Replication<Source extends Elections = Elections> {
     const areEnough = this.#accepters.add(replicaId).size + 1 >= requiredCopies;
     const isAdmitted = areEnough && !findDiskError(() => state.save({ lone: undefined }));
     if (!isAdmitted && !haveOthersWaited) log.warn(TOO_FEW_REPLICAS, { requiredCopies });
-    // The next report of the waiting replicas would come only after some seconds.
+    // Make the waiting replicas reconnect. Otherwise they would report again only after some seconds.
     if (isAdmitted && haveOthersWaited) clock.endOfTurn(() => this.replicas.dropNewcomers());
     return isAdmitted;
   }

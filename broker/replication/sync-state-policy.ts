@@ -24,9 +24,9 @@ export interface WantedSet {
 
 /** One object serves one master epoch. */
 export class SyncStateSetPolicy {
-  /** When each replica last had all that was written. */
+  /** The last time at which each replica had the whole written log. */
   readonly #caughtUpMs = new Map<number, number>();
-  /** The end of the log at earlier calls, the oldest first, as far as a member may still reach it. */
+  /** The log end at earlier calls, oldest first. Kept as long as a member may still catch up to it. */
   #marks: { readonly nowMs: number; readonly writtenEnd: number }[] = [];
 
   /** Call this regularly, with the present members. */
@@ -47,13 +47,16 @@ export class SyncStateSetPolicy {
     return wanted;
   }
 
-  /** A replica follows closely if it has all that was written at this time. */
+  /** Returns a time. A replica follows closely if it has all that was written up to that time. */
   #findNearMs({ nowMs, quorum }: Facts): number {
     const mayLag = quorum.toleratesLag === true || quorum.electable === 'majority';
     return Math.min(this.#marks.at(-1)?.nowMs ?? nowMs, mayLag ? nowMs - JOINING_LAG_MS : nowMs);
   }
 
-  /** A member may be several checks behind under load. Other replicas count only from `nearMs` on. */
+  /**
+   * Updates `#caughtUpMs`. A member may be several checks behind under load. For other replicas, only
+   * marks from `nearMs` on count.
+   */
   #noteProgress(members: readonly number[], facts: Facts, nearMs: number, lagMsMax: number) {
     const { log, nowMs, replicas } = facts;
     const ends = replicas.ends();

@@ -1,10 +1,10 @@
 /**
- * The one rule for removing the oldest part of the log. The store only proposes. The master decides
- * where the log begins and appends that to the journal, with its time for expiry. Every broker removes
- * files when that record is confirmed.
+ * Decides when the oldest part of the log is removed; the store only proposes this. The master chooses
+ * the new start of the log and appends it to the journal, together with the master's expiry time. Every
+ * broker removes its files when that record is confirmed.
  *
- * A master removes files without waiting if it needs room, or if a full replica may delay the record. A
- * replica that gets no record, from such a master or an older version, asks where the master's log
+ * A master removes files without waiting if it needs room, or if a full replica may delay the record.
+ * So a replica may get no record, as also from an older version. It then asks where the master's log
  * begins.
  */
 import type { RemovalsEntry } from '../../protocol/bodies/mod.ts';
@@ -31,7 +31,7 @@ export interface RemovalsParts {
 export class Removals {
   readonly #parts: RemovalsParts;
   readonly changes = new Changes();
-  /** A start of the log is first decided, then appended, then confirmed. */
+  /** A new start offset of the log is first decided, then appended to the journal, then confirmed. */
   #decided = 0;
   #appended = NONE;
   #confirmed = NONE;
@@ -68,7 +68,7 @@ export class Removals {
     this.#confirm();
   }
 
-  /** An elected broker may need room before it can take its role. */
+  /** Also true for an elected broker that is not yet master: it may need room to take its role. */
   get #isLeading(): boolean {
     const { replication, role } = this.#parts.group;
     if (replication.core.isFeeding || replication.core.isStandingBy) return false;
@@ -102,13 +102,13 @@ export class Removals {
     const { group, store } = this.#parts;
     const { logStart } = this.#confirmed;
     const remove = (end: number): void => store.retention.removeBefore(end, forcedEnd > 0);
-    // Nobody elects a configured slave. It may keep more than its master, or have a smaller disk.
+    // A configured slave is never elected, so it may keep more than its master, or less if it is full.
     const isConfigured = !group.replication.hasElections;
     remove(isConfigured ? Math.max(Math.min(logStart, expiredEnd), forcedEnd) : logStart);
     const proposed = Math.max(expiredEnd, forcedEnd);
     if (proposed <= Math.max(logStart, store.minOffset)) return;
     const { follower } = group.replication;
-    // A master with room would wait for its `deleteWhen`.
+    // Ask the master to clean up: if the master has room, it would wait for its `deleteWhen` hour.
     if (Math.min(expiredEnd, forcedEnd) > store.minOffset) {
       follower.askForCleanup().catch(requireExpected);
     }
@@ -118,7 +118,7 @@ export class Removals {
     );
   }
 
-  /** After a failure or a change of the role, the next proposal asks again. */
+  /** Does not retry after a failure or a role change, because the store's next proposal asks again. */
   async #ask<T>(
     question: () => Promise<T | undefined>,
     use: (answer: T) => unknown,
@@ -148,7 +148,7 @@ export class Removals {
     if (this.#appended === this.#confirmed || store.confirmOffset <= this.#appended.at) return;
     this.#confirmed = this.#appended;
     if (!group.replication.hasElections && !group.role.isMaster) return;
-    // The caller may be reading the log.
+    // Remove the files at the end of the turn, because the caller may be reading the log.
     clock.endOfTurn(() => store.retention.removeBefore(this.#confirmed.logStart));
   }
 

@@ -1,6 +1,6 @@
 /**
- * When a message becomes a dead letter, and in which topic. The same rules apply if a consumer
- * sends a message back and if it sends the message to the retry topic itself.
+ * Decides when a message becomes a dead letter, and in which topic. The rules are the same whether a
+ * consumer sends a message back or sends it to the retry topic itself.
  */
 import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {

@@ -6,7 +6,7 @@ import {
 
 type RetryPolicy = SubscriptionGroupConfig['groupRetryPolicy'];
 
-/** The delay after `retries` earlier retries; undefined if the policy names no delays. */
+/** The delay before the next retry, after `retries` retries; undefined if the policy has no delays. */
 export function retryDelayMs(policy: RetryPolicy, retries: number): number | undefined {
   const done = Math.max(0, retries);
   if (policy.type === 'EXPONENTIAL') {

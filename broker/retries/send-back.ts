@@ -63,20 +63,21 @@ export interface SendBackParts {
     of(retries: string): readonly string[];
     isOnlyOwner(retries: string, group: string): boolean;
   };
-  /** Port to `offsets/`: whether the id is that of a lost message with the same log offset. */
+  /** Whether `id` names a message that was lost in a failover and had the same log offset. */
   readonly lostOffsets: { isOtherMessage(message: DecodedRecord, id?: string): boolean };
   readonly quotas: RateQuotas;
   readonly limits: SendLimits;
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
-  /** Counts the messages that groups send back. */
   readonly delivered: Pick<DeliveryCounts, 'returned'>;
 }
 
 interface Delay {
   readonly delayLevel: number;
-  /** If this is set, the message waits for a timer instead. */
+  /**
+   * If this is set, the copy becomes a timed message with this delay, instead of using a delay level.
+   */
   readonly delayMs?: number;
 }
 
@@ -110,7 +111,7 @@ export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Na
   };
 }
 
-/** Resolves when the copy is stored safely. No message is in memory while this waits. */
+/** Resolves when the copy is stored safely. No message is kept in memory during the wait. */
 function sendBack(parts: SendBackParts, request: SendBack, userName: string): Promise<void> | void {
   return parts.namedMessages.run<void>(request, request.header.offset, (tiered) => {
     parts.admission.requireOnline();
@@ -146,7 +147,7 @@ function appendCopy(
 ): Outcome {
   const { config, quotas, random, store, topics } = parts;
   const group = requireGroup(parts.groups, header.group);
-  // A read-only broker takes dead letters: a POP group could not finish its messages otherwise.
+  // A read-only broker accepts dead letters. Otherwise a POP group could not finish its messages.
   if ((config.brokerPermission & PERMISSION.write) === 0 && header.delayLevel >= 0) {
     const remark = `the broker[${config.brokerIP1}] sending message is forbidden`;
     throw new Failure('NoPermission', remark);
@@ -155,7 +156,7 @@ function appendCopy(
   if (group.retryQueueNums <= 0) return 'noCopy';
   const retries = requireRetryTopic(topics, header, group.retryQueueNums);
   const record = findRecord(store, header, tiered);
-  // The consumer gets the newer message of its key.
+  // No retry is needed: compaction replaced the message, and the consumer gets the newer one.
   if (record === 'replaced') return 'noCopy';
   const message = requireMessage(parts, record, header);
   const timesMax = retriesMax(group, command, header.maxReconsumeTimes);
@@ -199,18 +200,18 @@ function findRecord(
   return findNamedMessage(store, header.offset) ?? findKept(store, header);
 }
 
-/** A message of a compacted topic that has left the log. Its log offset does not tell its topic. */
+/** Finds a compacted topic's message that has left the log. The request must name the topic. */
 function findKept(
   store: SendBackParts['store'],
   { group, offset, originTopic = '' }: SendBack['header'],
 ): DecodedRecord | 'replaced' | undefined {
-  // The Java client names the topic without its namespace, and another topic may have that name.
+  // Skip other namespaces: the Java client omits the namespace, so the name may be another topic's.
   if (!originTopic.startsWith(group.slice(0, group.indexOf('%') + 1))) return undefined;
   const found = store.findKept(originTopic, offset);
   return typeof found === 'object' ? decodeRecord(found) : found;
 }
 
-/** The consumer's own level comes first, then the group's policy, then the usual levels. */
+/** Uses the level that the consumer asks for, else the group's retry policy, else the default levels. */
 function delayOf(
   config: BrokerConfig,
   group: SubscriptionGroupConfig,
@@ -270,7 +271,10 @@ function requireRetryTopic(
   throw new Failure('NoPermission', `the topic[${topic.name}] sending message is forbidden`);
 }
 
-/** A POP group may have the name from a time without access rules, or from an earlier version. */
+/**
+ * Throws if the retry topic belongs to other groups. A POP group may have got the same topic name while
+ * access rules were off, or in an earlier version.
+ */
 function requireOwner({ config, retryOwners }: SendBackParts, topic: string, group: string): void {
   const owners = config.authorizationEnabled ? retryOwners.of(topic) : [];
   if (owners.length === 0 || owners.includes(group)) return;
@@ -294,7 +298,8 @@ function propertiesOf(
     properties.set(PROPERTY.ORIGIN_MESSAGE_ID, id);
   }
   const from = properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
-  // A resend treats the rest of such a name as the topic. That is right only for the topic's owner.
+  // Mark the origin as unchecked. A resend takes the topic from the name of the retry topic, which is
+  // right only if this group is the only owner of the retry topic.
   if (from.startsWith(popRetryTopicV1(group, '')) && !retryOwners.isOnlyOwner(from, group)) {
     properties.set(PROPERTY.ORIGIN_UNCHECKED, 'true');
   }

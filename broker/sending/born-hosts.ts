@@ -26,7 +26,7 @@ export class BornHosts {
   #lastHost: BornHost = NOBODY;
 
   fill(input: Append, connection: ServerConnection): void {
-    // Messages of one connection arrive together.
+    // Cache the last connection, because the messages of one connection arrive together.
     if (connection !== this.#last) this.#lookUp(connection);
     const host = this.#lastHost;
     input.bornAddress4 = host.address4;

@@ -73,7 +73,7 @@ export function recallHandleOf(
   });
 }
 
-/** A transaction needs the property too: the flag alone would hide the message for ever. */
+/** Refuses a transaction flag without the transaction property: the message would be hidden for ever. */
 function requireOrdinary(sysFlag: number): void {
   if ((sysFlag & SYS_FLAG.transactionMask) === 0) return;
   throw new Failure(

@@ -24,11 +24,11 @@ import { appendItem, appendRest, requireStorable } from './send-batch.ts';
 import { takeUniqueKey } from './send-request.ts';
 
 /**
- * For the records of a batch. Larger ones take the slow path, where costly requests take turns with
- * those of other clients.
+ * Maximum size of a batch's records. A larger batch takes the slow path, where costly requests take
+ * turns with the requests of other clients.
  */
 const RECORDS_BYTES_MAX = 512 * 1024;
-/** For the properties in the header, which every message gets. */
+/** Maximum size of the properties in the header, which are added to every message. */
 const SHARED_BYTES_MAX = 1024;
 
 /** Returns the fast handler of SEND_BATCH_MESSAGE. */
@@ -74,7 +74,7 @@ function store(parts: SendParts, topic: Topic, batch: Buffer): LogOffset[] | und
   return appendRest(parts, topic, item, logOffsets) === 'stored' ? logOffsets : undefined;
 }
 
-/** Returns infinity if the slow path must explain why the batch is refused. */
+/** Returns the size of the batch's records; infinity if the slow path must explain a refusal. */
 function measure(parts: SendParts, item: BatchCursor, extra: Buffer, topic: Topic): number {
   try {
     return requireStorable(parts, item, extra, topic);
@@ -92,8 +92,8 @@ class SharedProperties {
   #extra = this.#memory;
 
   /**
-   * Makes the properties of the header, followed by `added`, the extra properties of `input`. False
-   * if they need the slow path.
+   * Sets the extra properties of `input` to the header's properties followed by `added`. Returns false
+   * if the properties need the slow path.
    */
   moveToExtra(input: Append, added: Buffer): boolean {
     const { properties, propertiesStart: start, propertiesEnd: end } = input;

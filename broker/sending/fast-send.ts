@@ -114,8 +114,8 @@ export function fastSend(parts: SendParts): FastHandler {
 }
 
 /**
- * Fills the intake's input from the frame, and returns its topic. Undefined unless the broker, the
- * request and its topic allow the fast path.
+ * Fills the intake's input from the frame, and returns the topic. Returns undefined if the broker, the
+ * request or the topic needs the slow path.
  */
 export function readPlainSend(
   parts: SendParts,
@@ -160,7 +160,7 @@ function acknowledge(
   }
 }
 
-/** Returns the same result as an append that finds a reserved property. */
+/** Reads the properties into the list. Returns 'reserved', like an append that finds a reserved one. */
 function readProperties(input: Append, properties: PropertyList): 'reserved' {
   const { propertiesStart: start, propertiesEnd: end } = input;
   if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);
@@ -168,7 +168,7 @@ function readProperties(input: Append, properties: PropertyList): 'reserved' {
   return 'reserved';
 }
 
-/** Stores the intake's input where its properties ask for; undefined if nothing was stored. */
+/** Stores the message in the topic and queue that its properties select; undefined if not stored. */
 function appendElsewhere(
   parts: SendParts,
   topic: Topic,
@@ -216,10 +216,10 @@ function findDestination(
   const { input } = parts.intake;
   if (topic.isIdempotent) return undefined;
   if (properties.has(PROPERTY.IDEMPOTENT)) return undefined;
-  // Only the slow path checks the access to light queues.
+  // Leave light queues to the slow path, because only the slow path checks access to them.
   const mayNeedAccess = parts.config.authorizationEnabled && !properties.has(PROPERTY.LITE_TOPIC);
   if (mayNeedAccess && properties.has(PROPERTY.INNER_MULTI_DISPATCH)) return undefined;
-  // A refusal is counted, so only one path may check the limit.
+  // Leave a possible refusal to the slow path. Otherwise the refusal would be counted twice.
   if (properties.has(PROPERTY.TRANSACTION) && parts.transactions.isNearlyFull) return undefined;
   try {
     return destinationOf(parts, { topic, queueId: input.queueId }, properties, input);

@@ -1,4 +1,4 @@
-/** All that the handlers of this folder need from other parts. */
+/** The dependencies of the handlers in this folder. */
 import type { RecallParts } from './recall.ts';
 import type { ReplyParts } from './reply.ts';
 

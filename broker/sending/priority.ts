@@ -1,14 +1,16 @@
 /**
- * A priority is a queue number: a message goes to the queue of its priority, or to the last queue,
- * whatever the type of its topic. `broker/pop/selection.ts` reads the queues in that order.
+ * A message's priority is the number of its queue, whatever the type of its topic. If the number is too
+ * high, the message goes to the last queue. `broker/pop/selection.ts` reads the queues by priority.
  */
 import { DELAY_PROPERTIES, PROPERTY, type PropertyList, priorityOf } from '../../protocol/mod.ts';
 import type { Target } from '../delays/delay-topic.ts';
 
-/** A message has one type, and these types come first. */
+/** A message has only one type. These properties take precedence over a priority. */
 const OTHER_TYPES = [...DELAY_PROPERTIES, PROPERTY.SHARDING_KEY];
 
-/** Removes the priority from the `properties` of a message of another type. */
+/**
+ * Returns the queue for the message's priority. If it has another type, removes the priority instead.
+ */
 export function routeByPriority(target: Target, properties: PropertyList): Target {
   const priority = priorityOf(properties);
   if (priority === undefined) return target;

@@ -1,8 +1,8 @@
 /**
- * Recalls a timed message before it is delivered. The recall is a message too, which waits in the
- * same slot. When the slot opens, it prevents the delivery of the recalled message.
+ * Recalls a timed message before it is delivered. The recall is a message too, and waits in the same
+ * timer slot. When the slot is due, the recall prevents the delivery of the recalled message.
  *
- * Each release of RocketMQ reads only one of the two forms of a recall, so both are stored.
+ * A recall has two formats, and each release of RocketMQ reads only one of them. So both are stored.
  */
 
 import {
@@ -96,7 +96,7 @@ function requireFitting({ clock, config }: RecallParts, topic: string, handle: R
   throw new Failure('IllegalOperation', `Cannot take back the message: ${problem[1]}`);
 }
 
-/** A second recall would be subtracted from the number of waiting messages too. */
+/** Whether the message is already recalled. A second recall would lower the waiting count again. */
 function isRecalled(
   { store }: RecallParts,
   { timeMs, topic, uniqueKey: key }: RecallHandle,
@@ -108,7 +108,7 @@ function isRecalled(
     beginMs: 0,
     endMs: timeMs,
   });
-  // The index knows only hashes, and outside of this topic a client sets all properties.
+  // Check the topic: the index knows only hashes, and in other topics a client can set any property.
   const found = findMessage(store, offsets[0] ?? -1);
   if (found?.topic !== TIMER_TOPIC) return false;
   const properties = parseProperties(found.properties);
@@ -129,7 +129,7 @@ function storeRecall(
   const { userName } = request.connection;
   const topic = parts.topics.find(handle.topic);
   parts.quotas.requireCredit(topic, userName);
-  // The form that `isRecalled` looks for comes last, so that a repeated request completes the pair.
+  // Store the format that `isRecalled` finds last, so that a retry after a failure stores both.
   storeMarker(parts, request, handle, [
     [PROPERTY.TIMER_DELETE_UNIQUE_KEY, handle.uniqueKey],
     [PROPERTY.RECALL_REPEATED, 'true'],

@@ -26,7 +26,6 @@ type ReplyRequest = Request<typeof brokerRequests, Names>;
 export interface ReplyParts extends SlowSendParts {
   readonly clock: Clock;
   readonly producers: Producers;
-  /** `host:port` of this broker. */
   readonly address: string;
 }
 
@@ -46,7 +45,7 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   const { properties = '', queueId } = request.header;
   parts.limits.require(topic, topic, parseProperties(properties), userName);
   const bytes = sentBytes(request.body.length, Buffer.byteLength(properties));
-  // Further replies arrive while this reply waits. A refused reply gets its credit back.
+  // Charge the quota before waiting, as more replies arrive meanwhile. A refused reply is refunded.
   parts.quotas.count(topic, userName, 1, bytes);
   const outcome = await push(parts, request);
   const stored = parts.config.storeReplyMessageEnable
@@ -127,7 +126,7 @@ async function store(parts: ReplyParts, request: ReplyRequest, topic: Topic, use
     { topic, queueId: Math.max(0, header.queueId), properties },
   );
   const { input, output } = intake;
-  // Nothing has checked the body as a batch.
+  // Clear the batch flag, because the body has not been validated as a batch.
   input.sysFlag &= ~WHOLE_BATCH;
   if (intake.append(topic) !== 'stored') return undefined;
   takeUniqueKey(parts);

@@ -12,7 +12,7 @@ import {
   parseProperties,
 } from '../../protocol/mod.ts';
 
-/** Never stored: this property is a consumer's receipt handle, and would be mistaken for a new handle. */
+/** This property is never stored: it is an old receipt handle, and would be mistaken for a new one. */
 export const STRIPPED = PROPERTY.POP_CHECK_POINT;
 
 export const FEATURE_NAMES: readonly string[] = [

@@ -63,7 +63,7 @@ export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTa
       `Cannot store the batch: it has ${body.length} bytes, maxMessageSize is ${config.maxMessageSize}`,
     );
   }
-  // A client may have counted the messages of a batch, but only the broker's count is used.
+  // Drop the client's count of the messages; only the broker's count is used.
   const shared = closed(
     Buffer.from(withoutProperty(request.header.properties ?? '', PROPERTY.INNER_NUM)),
   );
@@ -104,7 +104,7 @@ export function sendBatch(parts: SlowSendParts, sent: SignedSend, target: SendTa
   });
 }
 
-/** Appends the message that `item` is at. The intake's input has what all messages share. */
+/** Appends the message at the cursor `item`. The fields that all messages share must be set already. */
 export function appendItem(parts: SendParts, topic: Topic, item: BatchCursor): AppendStatus {
   const { input } = parts.intake;
   input.flag = item.flag;
@@ -141,7 +141,7 @@ export function appendRest(
   }
 }
 
-/** Whether the batch was stored before. Its sender then gets that answer again. */
+/** If the batch was stored before, sends the earlier answer again and returns true. */
 function answerIfDuplicate(
   parts: SlowSendParts,
   { body: batch, command, connection, header }: SignedSend,
@@ -164,7 +164,7 @@ function requireBatchTopic(topic: Topic): void {
   if (isRetryTopic(topic.name)) {
     throw new Failure('IllegalMessage', `batch request does not support retry group ${topic.name}`);
   }
-  // The batch's messages would not get the properties that the broker adds.
+  // Refuse this: inside a whole batch, messages would not get the properties that the broker adds.
   if (isDeadLetterTopic(topic.name) && topic.stored.hasBatches) {
     throw new Failure('IllegalMessage', 'Cannot store the batch: send dead letters one by one');
   }
@@ -215,7 +215,7 @@ export function requireStorable(
 
 function requireBatchable(parts: SendParts, properties: Properties): void {
   requireNoBatch(properties);
-  // This makes the fast path leave the batch to `sendBatch`, which removes the property.
+  // Throwing sends the batch from the fast path to `sendBatch`, which removes the property.
   if (properties.has(STRIPPED)) {
     throw new Failure('IllegalMessage', `Cannot store the batch: a message has ${STRIPPED}`);
   }

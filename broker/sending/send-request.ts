@@ -24,7 +24,7 @@ import { offerUniqueKey, type SendParts } from './fast-send.ts';
 export type SendName = 'SEND_MESSAGE' | 'SEND_MESSAGE_V2' | 'SEND_BATCH_MESSAGE';
 export type SendRequest = Request<typeof brokerRequests, SendName>;
 
-/** Through a proxy, the user of a connection changes while a request waits. */
+/** A request with its user. The user of a proxy's connection can change while a request waits. */
 export type SignedSend = SendRequest & { readonly userName: string };
 
 export interface SlowSendParts extends SendParts {
@@ -36,7 +36,7 @@ export interface SlowSendParts extends SendParts {
   readonly locks: QueueLocks;
 }
 
-/** The record format of old clients cannot contain longer topics. */
+/** Maximum length of a topic name. The record format of old clients cannot hold a longer name. */
 export const TOPIC_BYTES_MAX = 127;
 
 const UNCHECKED = Buffer.from(formatProperty(PROPERTY.ORIGIN_UNCHECKED, 'true'));
@@ -74,9 +74,10 @@ export function fillRequest(
 }
 
 /**
- * Consumers may send to their retry topic, and name any origin there. A mark keeps a resend of dead
- * letters from trusting that origin. Outside the sender's own topics, a second mark names its tenant.
- * Both marks come last, so they replace what a client has set. The fast paths take no such message.
+ * Returns the properties that the broker adds. Consumers may send to their retry topic and name any
+ * origin topic, so one marker tells a resend of dead letters not to trust that origin. Outside the
+ * sender's own topics, a second marker names the sender's tenant. Both markers come last, so they
+ * replace a client's values. These messages never take the fast paths.
  */
 export function addedPropertiesOf(
   parts: SendParts,

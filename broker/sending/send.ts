@@ -59,10 +59,10 @@ type Table = typeof brokerRequests;
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
 
-/** A larger body may be a batch of hundreds of messages. */
+/** A request with a larger body counts as costly, because it may be a batch of hundreds of messages. */
 const CHEAP_BYTES_MAX = 32_768;
 
-/** Shared by all sends: each is stored, or begins again later, before the next one is read. */
+/** All sends share this list. A send finishes with it before the next send is read. */
 const sentProperties = new PropertyList();
 
 export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendName> {
@@ -84,7 +84,7 @@ function send(
   hasWaited = false,
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
   const { body, header, userName } = request;
-  // Repeated after each wait: the check and the count must be in one step.
+  // Check again after each wait, because the quota must be checked and charged in one step.
   const named = parts.topics.find(header.topic) ?? { name: header.topic, quota: undefined };
   parts.quotas.requireCredit(named, userName);
   parts.intake.makeRoom();
@@ -128,12 +128,12 @@ function isWholeBatch({ header }: SendRequest, topic: Topic): boolean {
   );
 }
 
-/** A message does not overtake the messages that already wait for its topic. */
+/** A message also waits if earlier messages wait for its topic, so that it does not overtake them. */
 function mustWait({ isSaved, waitingSends }: Topic, hasWaited: boolean): boolean {
   return !isSaved || (waitingSends > 0 && !hasWaited);
 }
 
-/** The topic must be on disk before its first message is stored. */
+/** Waits until the topic is saved, which must happen before its first message is stored. */
 async function sendLater(
   parts: SlowSendParts,
   request: SignedSend,
@@ -200,7 +200,7 @@ function sendOne(
   intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', handle);
 }
 
-/** Whether the message was stored before. Its sender then gets that answer again. */
+/** If the message was stored before, sends the earlier answer again and returns true. */
 function answerIfDuplicate(
   parts: SlowSendParts,
   { body, command, connection, header }: SendRequest,
@@ -301,7 +301,6 @@ function route(
   return { topic: deadLetters, queueId: 0, properties: properties.bytes() };
 }
 
-/** The group of a retry topic. */
 function groupOf({ name }: Topic): string {
   return name.slice(retryTopic('').length);
 }

@@ -16,7 +16,7 @@ export class UniqueKeys {
     this.next.write(this.#generator.next());
   }
 
-  /** Creates a new key if `buffer[start, end)` is the one offered, which is then used up. */
+  /** Prepares the next key if `buffer[start, end)` is the offered key, which has then been used. */
   takeIfUsed(buffer: Buffer, start: number, end: number): void {
     if (end - start !== UNIQUE_KEY_BYTES) return;
     // Compare from the end, because two keys usually differ in the counter there.

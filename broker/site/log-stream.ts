@@ -1,7 +1,7 @@
 /**
  * The standby's end of the link between two sites. The log comes through the port for clients, so the
- * primary needs no further address. The standby limits the rate by reading later. However low the rate
- * is, only a silent primary ends a copy.
+ * primary needs no additional address. The standby limits the rate by delaying its reads. A low rate
+ * never causes a timeout; only a silent primary does.
  */
 import { brokerRequests, NO_BODY } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
@@ -17,11 +17,14 @@ import { reasonOf } from '../replication/link.ts';
 import type { Replication } from '../replication/replication.ts';
 import { LinkLimit } from './link-limit.ts';
 
-/** This much of the log may wait for the replicas of the standby. */
+/** Maximum number of copied bytes that the standby's replicas have not confirmed yet. */
 const UNCONFIRMED_BYTES_MAX = 16 * 1024 * 1024;
-/** For what is watched by heartbeats, and so needs no timeout. */
+/** The timeout of requests that need none, because heartbeats watch the connection. */
 export const UNLIMITED_MS = 2 ** 31 - 1;
-/** The primary keeps its compacted queues and its log unchanged for 20 s after each request for them. */
+/**
+ * Time between repeated requests that keep a copy alive. After each request, the primary keeps its
+ * compacted queues and its log unchanged for 20 s.
+ */
 const REMINDER_MS = 5000;
 
 type ClientOf = (use: 'requests' | 'log') => RemotingClient;
@@ -57,7 +60,8 @@ export class LogStream implements SitePath {
 
   readonly fetchCompacted: SitePath['fetchCompacted'] = async (ask, header, requireWanted) => {
     const { config, runtime } = this.#replication;
-    // Asks for no record. If this times out and no byte has come meanwhile, the connection is closed.
+    // The reminder asks for no records. If it times out and nothing has arrived, the connection is
+    // closed.
     const reminder = { topic: '', ...header, offset: Number.MAX_SAFE_INTEGER };
     const remind = (): void => void ask(reminder, config.haHousekeepingInterval).catch(reasonOf);
     const timer = runtime.clock.every(REMINDER_MS, remind);
@@ -85,7 +89,7 @@ export class LogStream implements SitePath {
     const check = (): void => {
       timer = mustWait() ? runtime.clock.after(limit.checkMs, check) : undefined;
       if (timer === undefined) stream.resume();
-      // The limit causes this silence, not the primary.
+      // Signal activity, because the rate limit causes this silence, not the primary.
       else if (limit.isExceeded) events.onData(NO_BODY);
     };
     return {

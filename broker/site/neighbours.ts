@@ -1,7 +1,7 @@
 /**
- * Asks about the other broker groups of this site, for a group that has never met the other site. The
- * controllers know those groups' generation, and only their brokers know whether this site is the
- * primary.
+ * Collects the state of the other broker groups of this site, for a group that has never reached the
+ * other site. The controllers know the generation of those groups. Only the brokers of those groups
+ * know whether this site is the primary.
  */
 import { type SiteStatus, siteStatus } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';

@@ -1,13 +1,13 @@
-/** Exchanges reports with each address of the other site, and knows which one speaks for that site. */
+/** Exchanges reports with each address of the other site, and finds that site's elected broker. */
 import { type SiteReport, siteReport } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, type Clock, formatAddress } from '../../runtime/mod.ts';
 import { reasonOf } from '../replication/link.ts';
 
-/** An older answer is ignored. The time allows for a TLS handshake between continents. */
+/** Answers older than this are ignored. The time allows for a TLS handshake between continents. */
 const ANSWER_MS = 3000;
-/** While the elected broker answers unchanged, other brokers only confirm that it has no successor. */
+/** How often all addresses are asked while the elected broker's answer stays the same. */
 const ASK_ALL_MS = 1000;
 
 export interface Contact {
@@ -37,7 +37,9 @@ export class OtherSite {
     this.#parts = parts;
   }
 
-  /** A former master may not know of its successor, so only the newest election counts. */
+  /**
+   * The answer of the most recently elected broker. A former master may not know that it was replaced.
+   */
   get contact(): Contact | undefined {
     const oldestMs = this.#parts.clock.monotonicMs() - ANSWER_MS;
     const answers = this.#all
@@ -45,7 +47,7 @@ export class OtherSite {
       .filter(({ askedMs }) => askedMs > oldestMs);
     const epoch = Math.max(...answers.map(({ report }) => report.epoch));
     const elected = answers.filter(({ report }) => report.isElected && report.epoch === epoch);
-    // Several addresses may lead to that broker, and a change would interrupt the copy.
+    // Keep the last address: several may lead to the same broker, and a change interrupts the copy.
     return elected.find(({ address }) => address === this.last?.address) ?? elected[0];
   }
 
@@ -58,7 +60,7 @@ export class OtherSite {
     return this.#all.find((result) => typeof result === 'string');
   }
 
-  /** Call it often. An address that is slow delays no other. */
+  /** Call this often. A slow address does not delay the other addresses. */
   askEvery(periodMs: number): void {
     const nowMs = this.#parts.clock.monotonicMs();
     if (nowMs - this.#askedMs < periodMs) return;

@@ -1,14 +1,14 @@
 /**
- * How current a standby is. A message is appended before it is acknowledged. So a log that has a record
- * from some time has all that was acknowledged before. A busy primary adds records to the journal while
- * its standby asks, and the standby reads their time from its own log. A dead link cannot advance that
- * time.
+ * Finds the time up to which a standby has all acknowledged messages. A message is appended before it
+ * is acknowledged, so a log with a record from time T has all messages that were acknowledged before T.
+ * While a standby is asking, a busy primary adds time marks to the journal. The standby reads the marks
+ * from its own log, so the time does not advance if the link is dead.
  *
- * An idle primary writes nothing. It asks its controllers to confirm that it is still the master, and
+ * An idle primary writes no marks. It asks its controllers to confirm that it is still the master, and
  * reports the time of the confirmation.
  *
- * All these times are by the earlier of the two sites' clocks, so one wrong clock promises nothing
- * false. They are not store times, which stay in the future after a clock was ahead.
+ * All these times use the earlier of the two sites' clocks, so one wrong clock causes no false promise.
+ * Store times are not used, because they stay in the future after a clock was ahead.
  */
 import type { SiteReport } from '../../protocol/bodies/mod.ts';
 import { journalQueue } from '../journal/records.ts';
@@ -16,11 +16,13 @@ import type { Replication } from '../replication/replication.ts';
 import { findDiskError } from '../replication/state/reserve-file.ts';
 import { findMessage } from '../storing/store-message.ts';
 
-/** A record has about 130 bytes. `idle` is for a standby that restarts and has only its log. */
+/** Time between marks (about 130 bytes each). `idle` marks serve a standby that has restarted. */
 const MARK_MS = { busy: 150, withoutControllers: 1000, idle: 600_000 };
 
 export class RecoveryPoint {
-  /** Port to the elections, which call `noteElected` with the result. */
+  /**
+   * Set by the elections. Asks whether this broker is still elected; the result goes to `noteElected`.
+   */
   askControllers = (): void => undefined;
   readonly #replication: Replication;
   readonly #seen = new WeakSet<SiteReport>();
@@ -28,7 +30,7 @@ export class RecoveryPoint {
   #otherClockMs = Number.POSITIVE_INFINITY;
   #mark = { ms: Number.NEGATIVE_INFINITY, logEnd: 0 };
   #electedMs = Number.NEGATIVE_INFINITY;
-  /** The last report of an idle primary whose whole log was confirmed here. */
+  /** The last report from an idle primary, if this standby had confirmed the primary's whole log. */
   #idle: SiteReport | undefined;
 
   constructor(replication: Replication) {
@@ -45,12 +47,12 @@ export class RecoveryPoint {
     if (peer.idleAtMs !== undefined && this.#hasLogOf(peer)) this.#idle = peer;
   }
 
-  /** At this monotonic time, the controllers had elected no other broker. */
+  /** Notes that no other broker had been elected at the monotonic time `asOfMs`. */
   noteElected(asOfMs: number): void {
     this.#electedMs = asOfMs;
   }
 
-  /** At the primary. */
+  /** On the primary's master: appends a time mark to the journal if a mark is due. */
   mark(): void {
     const { core, journal, role, runtime, store } = this.#replication;
     if (!role.isMaster || core.isHandingOver) return;
@@ -70,7 +72,7 @@ export class RecoveryPoint {
     return Math.floor(this.#nowMs() - (runtime.clock.monotonicMs() - this.#electedMs));
   }
 
-  /** At the standby; undefined during the first copy. */
+  /** On the standby: the time up to which its log is complete; undefined during the first copy. */
   findMs(): number | undefined {
     const { follower, journal, store } = this.#replication;
     if (follower.lacksTables || !journal().isOn) return undefined;

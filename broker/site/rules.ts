@@ -20,13 +20,13 @@ export type PeerSite = Log & Pick<SiteReport, 'isConfirmed' | 'isServing'>;
 export interface OwnSite extends Log {
   /** Whether this process has seen its site write in the present generation. */
   readonly isActive: boolean;
-  /** `none`: nothing shows that the group has ever had another site. `new`: it is to become a standby. */
+  /** `none`: no sign that the group ever had another site. `new`: this site is to become a standby. */
   readonly pairing: 'none' | 'new' | 'paired';
 }
 
 /** The other groups of this site. */
 export interface OtherGroups {
-  /** The highest generation, including groups that are down. */
+  /** The highest generation among the groups, including groups that are down. */
   readonly generation: number;
   /** The statuses of the elected brokers that answer and have a log. */
   readonly statuses: readonly SiteStatus[];
@@ -36,7 +36,7 @@ export interface Decision {
   /** `yield`: move to the generation above the other site's. `promote`: see `decideStart`. */
   readonly action: 'serve' | 'copy' | 'yield' | 'promote' | 'wait';
   readonly problem?: string;
-  /** The other site has stepped down for a switchover, and has too few brokers in sync to finish it. */
+  /** Whether a switchover is stuck: the other site has stepped down, but has too few brokers in sync. */
   readonly isBlocked?: boolean;
 }
 
@@ -59,7 +59,7 @@ const wait = (problem: keyof typeof PROBLEMS): Decision => ({
   problem: PROBLEMS[problem],
 });
 
-/** For the elected broker of a site. Without `peer`, the other site does not answer. */
+/** Decides what a site's elected broker does. `peer` is undefined if the other site does not answer. */
 export function decide(own: OwnSite, peer: PeerSite | undefined): Decision {
   if (peer === undefined) return decideAlone(own, own.isPrimary ? 'restarted' : 'unreached');
   const lead = generationOf(peer.epoch) - generationOf(own.epoch);
@@ -78,9 +78,9 @@ export function isNewGroup({ isPrimary, logEnd, pairing }: OwnSite): boolean {
 }
 
 /**
- * For a new group, if its brokers at the other site do not answer. Both sites may create it, even while
- * other groups have their link. So it begins in the generation of its site, and the promoted site wins
- * when they meet.
+ * Decides how a new group starts if its brokers at the other site do not answer. Both sites may create
+ * the group, even while other groups are linked. So the group begins in the generation of its site, and
+ * the promoted site wins when the two sites meet.
  */
 export function decideStart(
   own: Pick<SiteReport, 'brokerName' | 'epoch'>,
@@ -99,8 +99,8 @@ export function decideStart(
 }
 
 /**
- * The generation in which a promoted group writes. A group that has never met the other site still has
- * its log's generation, or the first generation, in which the other site may write too.
+ * The generation in which a promoted group writes. A group that has never met the other site cannot use
+ * its current generation (the log's, or the first), because the other site may write in it too.
  */
 export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined): number {
   const present = generationOf(own.epoch);
@@ -108,12 +108,12 @@ export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined
   return Math.max(present, generationOf(own.logEpoch) + 1, others?.generation ?? 0);
 }
 
-/** Senders never wait for the standby. But after all brokers were down, it may have been promoted. */
+/** A running primary serves without its standby. A restarted one waits: the standby may be promoted. */
 function decideAlone(own: OwnSite, problem: keyof typeof PROBLEMS): Decision {
   return own.isActive || own.pairing === 'none' ? { action: 'serve' } : wait(problem);
 }
 
-/** The other site has the higher generation, and has not written in it. */
+/** Decides the case in which the other site has the higher generation, but has not written in it. */
 function takeTurn(own: OwnSite, peer: PeerSite): Decision {
   if (own.isActive) return { action: 'serve' };
   const mustWait = !own.isPrimary && !peer.isConfirmed;
@@ -121,7 +121,7 @@ function takeTurn(own: OwnSite, peer: PeerSite): Decision {
   const hasSteppedDown = lastEpoch >= 0 && generationOf(lastEpoch) === generationOf(own.epoch) - 1;
   const isBlocked = mustWait && hasSteppedDown;
   if (isBehind(own, peer)) {
-    // To go on with the standby's log alone is a promotion, which needs a person.
+    // Continuing with only the standby's log would be a promotion, which a person must order.
     return own.logEnd === 0 || own.pairing === 'new'
       ? wait('lostLog')
       : { action: 'copy', isBlocked };
@@ -129,7 +129,7 @@ function takeTurn(own: OwnSite, peer: PeerSite): Decision {
   return mustWait ? { ...wait('unconfirmed'), isBlocked } : { action: 'serve' };
 }
 
-/** The other site has the lower generation. */
+/** Decides the case in which the other site has the lower generation. */
 function decideAbove(own: OwnSite, peer: PeerSite): Decision {
   // A restarted primary waits until the other site has yielded: this report may be from a former master.
   if (own.isPrimary) return decideAlone(own, 'idle');

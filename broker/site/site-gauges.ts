@@ -18,7 +18,7 @@ export function observeSite(metrics: BrokerMeter, site: Site | undefined): void 
     return [{ labels: { broker_group: status.own.brokerName, state }, value: 1 }];
   });
   metrics.gantry_site_lost_messages.observe(() => {
-    // The messages stay when the second site is removed.
+    // Lost messages are still reported after the second site is removed.
     if (site === undefined || (!site.isUsed && site.lost.messageCount === 0)) return [];
     return [{ labels: { broker_group: site.report.brokerName }, value: site.lost.messageCount }];
   });

@@ -19,7 +19,7 @@ const REPORT_MS = 1000;
 
 export interface SiteParts {
   readonly replication: Replication;
-  /** Undefined without controllers. */
+  /** Undefined if the group has no controllers. */
   readonly site: Site | undefined;
   readonly admission: Admission;
   readonly isFromBroker: (command: Command) => boolean;
@@ -70,10 +70,11 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
   site.request = { minEpoch: 0, isPromotion: false };
   admission.beginHandOver();
   try {
-    // Senders get their answers first: a former master refuses senders that still wait.
+    // Answer the senders first, because a former master refuses senders that still wait.
     journal().flush();
     const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
-    // The election ends the link, and a new link for the rest of the log would take eight round trips.
+    // Let the standby copy the rest first: the election ends the link, and a new link takes 8 round
+    // trips.
     const heldEnd = store.appendedEnd;
     const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
     await site.waitUntil(ANSWERS_MS, isCopied);
@@ -97,7 +98,7 @@ async function promote(parts: SiteParts, generation: number): Promise<void> {
   const { core, journal, role } = replication;
   const site = requireElected(parts, 'promote this site', generation);
   if (!role.isMaster) await site.promote();
-  // With an incomplete copy, the broker first looks for a replica that has more.
+  // If its copy is incomplete, the broker first looks for a replica that has more.
   if (core.isFeeding && !core.isAtStandby) return;
   if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
   journal().appendEmpty();
@@ -113,7 +114,7 @@ function requireElected({ site }: SiteParts, what: string, generation: number): 
   return refuse(what, `this site is in generation ${generationOf(epoch)}, not ${generation}`);
 }
 
-/** A third copy of the cluster, made for a test perhaps, must not stop the primary. */
+/** Refuses a peer that is not the paired site. A test copy of the cluster must not stop the primary. */
 function requireSamePair({ config, state }: Replication, peer: SiteReport): void {
   const { otherSiteName = peer.siteName } = state.saved;
   const ours = `${config.brokerName} of ${config.brokerClusterName}`;
@@ -124,7 +125,7 @@ function requireSamePair({ config, state }: Replication, peer: SiteReport): void
   if (peer.siteName !== otherSiteName) refuse(what, `otherSiteAddr leads to ${otherSiteName} here`);
 }
 
-/** A broker that only logs refusals also gets requests that no broker has signed. */
+/** Throws unless a broker of the other site calls. `accessLogOnly` lets unsigned requests get here. */
 export function requireOtherSite(
   { isFromBroker, replication: { config }, site }: SiteParts,
   { command, connection }: { readonly command: Command; readonly connection: ServerConnection },

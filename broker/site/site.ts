@@ -30,9 +30,12 @@ import {
 } from './rules.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** Replicas ask too: the next master must know that there is a standby, or a later primary. */
+/**
+ * How often the other site is asked. Replicas ask too, because the next master must know that there is
+ * a standby or a newer primary.
+ */
 const ASK_MS = { elected: 200, replica: 2000 };
-/** The steps of a switchover are no reason for a warning. */
+/** A problem is logged only after this time, so that a normal switchover causes no warning. */
 const WARN_AFTER_MS = 3000;
 /** A switchover that is blocked for this long is cancelled. */
 const BLOCKED_MS_MAX = 10_000;
@@ -43,22 +46,22 @@ export class Site {
   readonly other: OtherSite;
   readonly recoveryPoint: RecoveryPoint;
   readonly lost: LostTails;
-  /** A switchover or a promotion, while it waits for its election. */
+  /** The switchover or promotion that is waiting for its election. */
   request: { readonly minEpoch: number; readonly isPromotion: boolean } | undefined;
   /** Set before the broker listens. */
   surroundings: Surroundings | undefined;
-  /** Port to the controllers; see `Neighbours`. */
+  /** Asks the controllers for this site's generation; see `Neighbours`. */
   askForGeneration = (): Promise<number> => Promise.resolve(0);
   readonly #replication: Replication;
   readonly #stream: LogStream;
   readonly #warning: SampledWarning;
-  /** Each client has its own connections. A cluster with one site has no clients here. */
+  /** Separate clients, so that each has its own connections. Empty if the cluster has one site. */
   readonly #clients: Partial<Record<'reports' | 'requests' | 'log', RemotingClient>> = {};
   /** The last generation in which this process has been, or has followed, a serving master. */
   #activeGeneration: number | undefined;
   #wantedEpoch = 0;
   #recheckedEpoch = -1;
-  /** Names the elections at both sites for which the log is copied. */
+  /** Identifies the current copy of the log by the epochs of both sites and the source address. */
   #copying = '';
   #problemSinceMs: number | undefined;
   #blockedSinceMs: number | undefined;
@@ -89,7 +92,7 @@ export class Site {
     };
   }
 
-  /** A standby stays a standby even without its options: only a person promotes it. */
+  /** Whether the group has two sites. A standby stays a standby even if its options are removed. */
   get isUsed(): boolean {
     const { config, epochs, state } = this.#replication;
     if (config.siteName !== '') return true;
@@ -100,7 +103,7 @@ export class Site {
     return this.#replication.state.saved.siteName;
   }
 
-  /** For heartbeats. The saved generation outlasts controllers that lose their data. */
+  /** The lowest epoch to ask for in heartbeats. It is saved, in case the controllers lose their data. */
   get minEpoch(): number | undefined {
     const saved = firstEpochOf(this.#replication.state.saved.generation ?? 0);
     return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
@@ -116,7 +119,8 @@ export class Site {
   get report(): SiteReport {
     const { config, core, role, runtime, store } = this.#replication;
     const { epoch, isPrimary, logEnd, logEpoch } = this.#ownIn(core.epoch);
-    // A former primary's own records say nothing about its successor's. A site moves by two generations.
+    // Whether the other site wrote last: the sites have alternate generations. A former primary's own
+    // records say nothing about how current it is.
     const isOthers = logEpoch >= 0 && (generationOf(epoch) - generationOf(logEpoch)) % 2 === 1;
     const isCopy = isOthers && !isPrimary;
     const completeUntilMs = isCopy ? this.recoveryPoint.findMs() : undefined;
@@ -153,7 +157,7 @@ export class Site {
     };
   }
 
-  /** This broker has won the election for `epoch`. Returns whether it becomes the master. */
+  /** Called when this broker has won the election for `epoch`. Returns whether it becomes the master. */
   mayServe(epoch: number): boolean {
     const isPromotion = this.request?.isPromotion === true && !this.#isOutdated(epoch);
     if (this.isUsed && !isPromotion && this.#decide(epoch).action !== 'serve') return false;
@@ -191,7 +195,9 @@ export class Site {
     while (!isMet() && clock.monotonicMs() < untilMs);
   }
 
-  /** The other site has called. That is enough to learn of a promotion, even if it cannot be called. */
+  /**
+   * Takes the report of a calling site. So this site learns of a promotion even if its own calls fail.
+   */
   onCalled(peer: SiteReport): void {
     if (!peer.isElected) return;
     this.#learnFrom(peer);
@@ -215,7 +221,9 @@ export class Site {
     this.surroundings?.tick();
   }
 
-  /** A copy of the other site's disk, and a primary that has left the pair, forget their generation. */
+  /**
+   * Resets the saved generation if the disk is a copy from the other site, or the primary is unpaired.
+   */
   #claimStore(): void {
     const { config, state } = this.#replication;
     const siteName = config.siteName || (this.isUsed ? this.name : undefined);
@@ -225,12 +233,13 @@ export class Site {
       const message = `found "${siteName}", expected "${this.name}" as in the store, or startAsStandby=true for a copy of that store`;
       throw new ConfigError('broker', [{ place: 'siteName', message }]);
     }
-    // The controllers of a smaller site would wait for as many brokers as the copy has seen.
+    // Forget the copied group size, or the controllers of a smaller site would wait for too many
+    // brokers.
     if (siteName !== undefined) state.note({ groupSize: undefined });
     state.note({ siteName, generation: undefined, missed: undefined, otherSiteName: undefined });
   }
 
-  /** A master may have answered this replica as a standby, a moment before it began to serve. */
+  /** Asks the master again, because it may have answered as a standby just before it began to serve. */
   #recheckMaster(): void {
     const { core, epochs, follower } = this.#replication;
     if (this.#isElected || follower.answer.isStandby !== true) return;
@@ -290,7 +299,9 @@ export class Site {
     return decideStart({ brokerName, epoch }, this.#neighbours?.last);
   }
 
-  /** The other site then serves again, and as master its broker brings its replicas back in sync. */
+  /**
+   * Cancels a stuck switchover. The other site then serves again, and gets its replicas back in sync.
+   */
   #cancelIfBlocked(decision: Decision | undefined): Decision | undefined {
     const { clock, log } = this.#replication.runtime;
     const nowMs = clock.monotonicMs();
@@ -337,7 +348,7 @@ export class Site {
     const { action } = decision;
     this.#warn(this.#explain(decision));
     this.#prepare(decision, contact);
-    // A full link delays reports, which is no reason to end the copy.
+    // Keep copying without a recent report, because a saturated link delays reports.
     if (contact === undefined && this.#stream.isCopying) return;
     if (!role.isMaster) this.#copyFrom(action === 'copy' ? contact : undefined);
     else if (action !== 'serve') {
@@ -349,7 +360,8 @@ export class Site {
 
   #copyFrom(contact: Contact | undefined): void {
     const { core, follower, ownId } = this.#replication;
-    // Controllers treat a log with a later epoch than their own as a sign that they are outdated.
+    // Raise the epoch first: controllers that see a log with a later epoch think that they are
+    // outdated.
     const { address, report } = contact ?? {};
     if (report && report.logEpoch > core.epoch) this.#wantedEpoch = report.logEpoch + 1;
     const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';

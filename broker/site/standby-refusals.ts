@@ -1,7 +1,8 @@
 /**
- * Requests of clients that a slave would serve, or refuse with a code after which nobody looks for
- * another broker. A standby knows only some members of a group, and a former primary has offsets that
- * would make a consumer skip messages. Sends, pulls and changes are refused where they are checked.
+ * Makes a standby refuse client requests that a slave would serve, or would refuse with a code that
+ * does not make the client try another broker. A standby knows only some members of a consumer group,
+ * and a former primary has offsets that would make a consumer skip messages. Sends, pulls and changes
+ * are refused in their own handlers.
  */
 import { type brokerRequests, JAVA, versionName } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';

@@ -1,9 +1,9 @@
 /**
- * Connects a group's two sites with the rest of each site: where the routes lead, which other groups
- * there are, and what a broker needs besides its log to take over.
+ * Links a group with two sites to the rest of its site. It tracks where routes should lead, which other
+ * groups exist, and what a broker needs besides its log to take over.
  *
- * `gantry-other-site` keeps the address and the groups of the other site, because they matter most when
- * that site is gone. If the file is lost or damaged, the next contact brings them back.
+ * The file `gantry-other-site` keeps the address and the groups of the other site, because they matter
+ * most when that site is gone. If the file is lost or damaged, the next contact restores it.
  */
 import {
   BEHIND_MS_MAX,
@@ -26,9 +26,9 @@ import type { Contact, OtherSite } from './other-site.ts';
 import type { RecoveryPoint } from './recovery-point.ts';
 
 const LIST_MS = 2000;
-/** The groups of a failing site leave its name servers one by one, and must not count as removed. */
+/** A group counts as removed only after this time. A failing site loses its groups one by one. */
 const ABSENT_MS = 60_000;
-/** Longer than a failover, and than the restart of a name server. */
+/** How long a group may lack a master. This exceeds a failover and the restart of a name server. */
 const UNSERVED_MS = 10_000;
 
 const COMPARED = [
@@ -58,9 +58,8 @@ interface SurroundingParts extends NeighbourParts {
   };
   readonly users: Users;
   readonly version: string | undefined;
-  /** With authentication, these include groups that are down. */
+  /** The known broker groups. If authentication is on, they include groups that are down. */
   readonly knownGroups: () => readonly string[];
-  /** Called when `fields` has changed. */
   readonly onFields: (fields: SiteFields) => void;
 }
 
@@ -70,7 +69,9 @@ export class Surroundings {
   readonly neighbours: Neighbours;
   readonly #parts: SurroundingParts;
   readonly #path: string;
-  /** When a name server of this site last listed each group, and last with a master. */
+  /**
+   * For each group: when a name server of this site last listed it, and last listed it with a master.
+   */
   readonly #listedMs = new Map<string, number>();
   readonly #servedMs = new Map<string, number>();
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -152,13 +153,16 @@ export class Surroundings {
     };
   }
 
-  /** Also true if that is only likely: this site serves nobody, and a standby refuses clients. */
+  /**
+   * Whether the other site serves, or probably does. A wrong guess is harmless: this site serves
+   * nobody, and a standby refuses clients.
+   */
   get #isServedThere(): boolean {
     const { core, epochs, role } = this.#parts.replication;
     const { contact, wasAsked } = this.#parts.site.other;
     const own = generationOf(core.epoch);
     if (contact === undefined) {
-      // A primary that has just started usually goes on in a moment.
+      // A primary that has just started usually resumes serving in a moment.
       return core.isStandingBy && (wasAsked || generationOf(epochs.last?.epoch ?? -1) < own);
     }
     const { epoch, isServing } = contact.report;

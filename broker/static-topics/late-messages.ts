@@ -1,10 +1,10 @@
 /**
- * Forwards messages that reach a physical queue after its logical queue has moved on, because their
- * delay or their transaction ended late. Consumers may have moved on too, so each such message is sent
- * to the newest part again.
+ * Forwards messages that reach a physical queue after its logical queue has moved to another broker,
+ * because their delay or transaction ended late. Consumers may have left the old queue too, so each
+ * late message is sent again to the newest part.
  *
- * Progress is stored like the offset of a group, and saved as rarely: after a crash some messages are
- * sent twice. They are sent one by one, because there are few.
+ * Progress is stored as a consumer offset, which is saved only now and then. So after a crash, some
+ * messages are sent twice. Late messages are rare, so they are sent one by one.
  */
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import {
@@ -44,7 +44,7 @@ export interface LateMessagesParts {
   readonly store: QueueStore;
 }
 
-/** A group of the system: tools do not show it. */
+/** The group under which progress is stored. It is a system group, so tools do not show it. */
 const GROUP = 'CID_RMQ_SYS_LATE_MESSAGES';
 const SCAN_MS = 1000;
 /** The properties that made the message wait, and the properties that each broker adds itself. */

@@ -8,7 +8,7 @@ import {
   readableParts,
 } from './logical-queue.ts';
 
-/** What is known of physical queues, here or on other brokers. */
+/** Looks up the offsets of physical queues, on this broker or on other brokers. */
 export interface PhysicalQueues {
   minOffset(part: QueuePart): Promise<number>;
   maxOffset(part: QueuePart): Promise<number>;
@@ -40,7 +40,6 @@ export async function committedOffset(
   return undefined;
 }
 
-/** The offset of the first message stored at `timeMs` or later, or the end of the queue. */
 export async function offsetFrom(
   queue: LogicalQueue,
   physical: PhysicalQueues,

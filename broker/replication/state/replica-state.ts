@@ -1,6 +1,6 @@
 /**
- * What this broker knows about its own log: whether it may lack records, and which part is from its
- * group. A process that is killed loses nothing that it has written; a machine that stops does.
+ * What this broker knows about its own log: whether the log may lack records, and which part came from
+ * the group. Written records survive a killed process, but not always a crash of the machine.
  */
 import { type LogState, UNKNOWN_EPOCHS } from '../../../protocol/mod.ts';
 import type { Runtime } from '../../../runtime/mod.ts';
@@ -16,13 +16,13 @@ export class ReplicaState {
   readonly epochs: Epochs;
   /** Whether the machine has restarted since the last process started. */
   readonly isNewBoot: boolean;
-  /** Only `note` and `save` may change it. */
+  /** The saved state. Only `note` and `save` may change it. */
   saved: Saved;
   readonly #store: Store;
   readonly #write: (saved: Saved, isDurable?: boolean) => void;
-  /** What this process has saved last, if the disk has exactly that state. */
+  /** The JSON that this process saved last; empty unless the disk has exactly that state. */
   #durable = '';
-  /** Whether this process has had all that its group had confirmed. */
+  /** Whether this process has caught up with all records that its group had confirmed. */
   hasCaughtUp = false;
 
   constructor({ disk, log }: Pick<Runtime, 'disk' | 'log'>, folder: string, store: Store) {
@@ -32,7 +32,7 @@ export class ReplicaState {
     const before = loadState(disk, folder, log);
     this.isNewBoot = before.bootId !== disk.bootId;
     const { acknowledgedEnd, exit } = before;
-    // RocketMQ or Gantry 0.1 may have led the store back into a group.
+    // The saved exit may be outdated: RocketMQ or Gantry 0.1 may have used the store in a group again.
     const isExitValid =
       exit?.epoch === this.epochs.last?.epoch ||
       this.epochs.all.some(({ start }) => start === exit?.offset);
@@ -42,7 +42,7 @@ export class ReplicaState {
       stoppedAt: undefined,
       lack: worseOf(before.lack, findLack(before, store, this.isNewBoot)),
       exit: isExitValid ? exit : undefined,
-      // What is written in the place of a lost tail was not acknowledged.
+      // Limit it to the log end: new records that replace a lost tail have not been acknowledged.
       acknowledgedEnd: acknowledgedEnd && Math.min(acknowledgedEnd, store.writtenEnd),
     };
   }
@@ -52,14 +52,17 @@ export class ReplicaState {
     return this.hasCaughtUp ? 'complete' : 'restarted';
   }
 
-  /** Where the records begin that the epochs assign to the group, but that were written outside it. */
+  /** Log offset from which records were written outside the group, although its epochs cover them. */
   get exitOffset(): number {
     const { exit } = this.saved;
     const isOutside = exit !== undefined && exit.epoch === this.epochs.last?.epoch;
     return isOutside ? exit.offset : Number.POSITIVE_INFINITY;
   }
 
-  /** Records from outside the group, missing tables and missing first files only decide ties. */
+  /**
+   * This log's rank in an election. Records from outside the group, missing tables and missing first
+   * files only break ties.
+   */
   get rank(): Rank {
     const { minOffset, writtenEnd } = this.#store;
     const losesTie = this.saved.lack === 'tables';
@@ -69,9 +72,9 @@ export class ReplicaState {
   }
 
   /**
-   * Controllers without a history may choose among too few brokers. If they lose their data again, the
-   * new epochs must not rank this log above a complete log. So this log keeps its former rank until
-   * enough replicas for a send have accepted it: the controllers have then compared it with their logs.
+   * The rank that this log keeps until enough replicas for a send have accepted it; by then the
+   * controllers have compared the logs. Controllers that lost their data may elect from too few
+   * brokers. If they lose their data again, the new epochs must not rank this log above a complete log.
    */
   get formerRank(): Rank | undefined {
     const { lone } = this.saved;
@@ -85,7 +88,7 @@ export class ReplicaState {
     if (before !== undefined) this.save({ lone: { ...before, lastEpoch } });
   }
 
-  /** The log goes on from its end without elections. Returns whether that is new. */
+  /** Notes that the log continues without elections from its current end. False if already noted. */
   noteExit(): boolean {
     const [epoch, offset] = [this.epochs.last?.epoch, this.#store.writtenEnd];
     if (epoch === undefined || offset >= this.exitOffset) return false;
@@ -114,7 +117,7 @@ export class ReplicaState {
     if (findDiskError(() => this.save(changes))) this.saved = { ...this.saved, ...changes };
   }
 
-  /** Durable when it returns. Throws `DiskError`. */
+  /** Saves the changes durably before it returns. Throws `DiskError`. */
   save(changes: Saved): void {
     const saved = { ...this.saved, ...changes };
     if (JSON.stringify(saved) === this.#durable) return;
@@ -129,13 +132,13 @@ export class ReplicaState {
 function findLack(before: Saved, store: Store, isNewBoot: boolean): Lack | undefined {
   const { hasCutRecords, lacksLastFiles, wasCrash } = store.facts();
   const { stoppedAt } = before;
-  // A backup has no state, and looks like a crash.
+  // A store that was restored from a backup has no saved state, and looks as if it had crashed.
   const isUnknown = [before.bootId, stoppedAt, before.lack].every((one) => one === undefined);
   if (lacksLastFiles || (wasCrash && (isUnknown || (hasCutRecords && !isNewBoot)))) {
     return 'restored';
   }
   if (stoppedAt === undefined) return wasCrash && isNewBoot ? 'lost' : undefined;
-  // After a stop the store may still need a recovery, and RocketMQ may have appended to it.
+  // Even after a clean stop, the store may need recovery, or RocketMQ may have appended to it.
   const isKept = wasCrash ? store.writtenEnd === stoppedAt : store.writtenEnd >= stoppedAt;
   return isKept ? undefined : 'lost';
 }

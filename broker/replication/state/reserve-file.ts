@@ -1,11 +1,11 @@
 /**
- * Replaces a small file even on a full disk. `NAME.spare` reserves the room: it is overwritten, and
- * then changes places with the file. After a crash in between, the old version is `NAME.bak`.
+ * Replaces a small file even on a full disk. `NAME.spare` reserves the space: it is overwritten, and
+ * then swapped with the file. After a crash during the swap, the old version is in `NAME.bak`.
  */
 import { type Disk, type OpenFile, readText, replaceFile } from '../../../runtime/mod.ts';
 import { requireDiskError } from '../../../store/mod.ts';
 
-/** Durable when it returns. Throws `DiskError`. */
+/** Replaces the file durably before it returns. Throws `DiskError`. */
 export function replaceWithReserve(
   disk: Disk,
   path: string,
@@ -15,7 +15,7 @@ export function replaceWithReserve(
   const [reserve, former] = [`${path}.spare`, `${path}.bak`];
   const failure = findDiskError(() => replaceFile(disk, path, text));
   if (failure === undefined) {
-    // With room to grow, so that most elections need no further sync.
+    // Reserve twice the size, so that most elections need no additional sync.
     if (readText(disk, reserve).length >= text.length) return;
     findDiskError(() => replaceFile(disk, reserve, ' '.repeat(2 * text.length)));
     return;
@@ -33,10 +33,10 @@ export function replaceWithReserve(
   move(disk, former, reserve);
 }
 
-/** Puts the new version in place, if a crash came between the moves. Throws `DiskError`. */
+/** Finishes a swap that a crash interrupted. Throws `DiskError`. */
 export function finishReplacing(disk: Disk, path: string): void {
   const [reserve, former] = [`${path}.spare`, `${path}.bak`];
-  // RocketMQ writes `NAME.bak` too. If the reserve is unused, that file proves nothing.
+  // RocketMQ writes `NAME.bak` too, so that file proves a swap only if the reserve has content.
   if (disk.exists(path) || !disk.exists(former) || readText(disk, reserve).trim() === '') return;
   move(disk, reserve, path);
   move(disk, former, reserve);
@@ -51,7 +51,7 @@ export function withFile(disk: Disk, path: string, use: (file: OpenFile) => void
   }
 }
 
-/** A broker must start and go on with a disk that is full. */
+/** Calls `use`, and returns its `DiskError` if it throws one: a broker must run on a full disk. */
 export function findDiskError(use: () => unknown) {
   try {
     use();

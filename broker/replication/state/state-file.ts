@@ -1,11 +1,12 @@
 /**
- * `gantry-replica`: what a broker must remember about its log. The file has two copies of one page
- * each, `CRC JSON`, and the first valid copy counts. They are overwritten in place, one after the
- * other. So a full disk takes a change, a torn write leaves a whole copy, and damage brings no old
- * state back.
+ * The file `gantry-replica` holds what a broker must remember about its log. It has two copies of one
+ * page each, in the form `CRC JSON`, and the first valid copy counts. The copies are overwritten in
+ * place, one after the other. So a change works on a full disk, a torn write leaves one whole copy, and
+ * damage never brings back an old state.
  *
- * Earlier versions have a marker file for each fact. A non-empty marker is never older than the state,
- * so it wins. Three markers are still written: after a rollback they say how far to trust the log.
+ * Earlier versions use a marker file for each fact. A non-empty marker is never older than this file,
+ * so the marker wins. Three markers are still written, so that an earlier version knows how far to
+ * trust the log.
  */
 
 import type { MissedLog } from '../../../protocol/bodies/mod.ts';
@@ -16,8 +17,8 @@ import { findDiskError, withFile } from './reserve-file.ts';
 const COPY_BYTES = 4096;
 
 /**
- * What a log may lack until it has caught up with a master, from the least to the most: what was not
- * synced; also what was synced; also metadata or its first files.
+ * What a log may lack until it has caught up with a master, from least to most. `lost`: unsynced
+ * records. `restored`: synced records too. `tables`: also its metadata or its first files.
  */
 export const LACKS = ['lost', 'restored', 'tables'] as const;
 export type Lack = (typeof LACKS)[number];
@@ -31,30 +32,30 @@ export interface Rank {
 export interface Saved {
   /** The boot id of the machine at the last start. */
   readonly bootId?: string | undefined;
-  /** The end of the log. Set by a stop that has synced the log, and kept until the next start. */
+  /** The end of the log at the last stop, if the stop synced the log. Cleared at the next start. */
   readonly stoppedAt?: number | undefined;
   readonly lack?: Lack | undefined;
-  /** Where the log of a group ended when this store began to run without elections. */
+  /** The epoch and end of the log when this store left its group and began to run without elections. */
   readonly exit?: { readonly epoch: number; readonly offset: number } | undefined;
-  /** The rank of the log before controllers without a history elected it, for up to `lastEpoch`. */
+  /** The log's rank before controllers that had lost their data elected it. Valid up to `lastEpoch`. */
   readonly lone?: ({ readonly lastEpoch: number } & Rank) | undefined;
-  /** Controllers that have lost their data may have to wait for this many brokers. */
+  /** Number of brokers that controllers may have to wait for after they have lost their data. */
   readonly groupSize?: number | undefined;
-  /** The newest epochs that the controllers have reported. They expose an old copy of their state. */
+  /** The newest epochs from the controllers. They reveal controllers that run on outdated state. */
   readonly seen?: { readonly masterEpoch: number; readonly setEpoch: number } | undefined;
-  /** With two sites: the generation of this site, and what it last could not copy as the standby. */
+  /** With two sites: this site's generation, and the last messages that it missed as the standby. */
   readonly generation?: number | undefined;
   readonly missed?: MissedLog | undefined;
   /** The site that `generation` belongs to, and the site that last answered at `otherSiteAddr`. */
   readonly siteName?: string | undefined;
   readonly otherSiteName?: string | undefined;
-  /** The rest is for configured roles. The last start at which the log may have lost its end. */
+  /** This field and the next are for configured roles. The last start with a possibly lost log tail. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for this slave. */
   readonly origin?: 'async' | 'sync' | undefined;
   /** The end of the log when a person made this slave the master. */
   readonly promotedAt?: number | undefined;
-  /** How much this master has acknowledged together with a slave. It is up to a second behind. */
+  /** Log offset up to which this master acknowledged what a slave had too. Up to a second behind. */
   readonly acknowledgedEnd?: number | undefined;
 }
 
@@ -62,7 +63,7 @@ const WORST: Saved = { origin: 'sync', acknowledgedEnd: Number.MAX_SAFE_INTEGER 
 
 type Reader = (words: readonly string[], numbers: readonly number[]) => Saved | false;
 
-/** What `gantry-NAME` says. A later row overrides an earlier one. */
+/** A parser for each marker file `gantry-NAME`. Later entries override earlier ones. */
 const MARKERS: Readonly<Record<string, Reader>> = {
   loss: ([bootId, end, time]) => ({
     bootId,
@@ -84,7 +85,7 @@ const MARKERS: Readonly<Record<string, Reader>> = {
   acknowledged: (_, [acknowledgedEnd]) => ({ acknowledgedEnd }),
 };
 
-/** Empty for a new store, and for one from a backup or from RocketMQ. */
+/** The state is empty for a new store, and for a store from a backup or from RocketMQ. */
 export function loadState(disk: Disk, folder: string, log: Log): Saved {
   const path = `${folder}/gantry-replica`;
   const saved = disk.exists(path) ? (readCopy(disk, path, 0) ?? readCopy(disk, path, 1)) : {};
@@ -96,11 +97,11 @@ export function loadState(disk: Disk, folder: string, log: Log): Saved {
   }
   if (saved !== undefined) return all;
   log.warn('gantry-replica is damaged: this log counts as incomplete');
-  // A log without tables loses an election even to a shorter log, so only the marker may claim that.
+  // Claim missing tables only if the marker does: a log without tables loses even to a shorter log.
   return { ...all, ...WORST, lack: all.lack === 'tables' ? 'tables' : 'restored' };
 }
 
-/** Without `isDurable`, a power cut may undo the save. Throws `DiskError`. */
+/** If `isDurable` is false, a power cut may undo the save. Throws `DiskError`. */
 export function saveState(disk: Disk, folder: string, saved: Saved, isDurable = true): void {
   const [path, json] = [`${folder}/gantry-replica`, JSON.stringify(saved)];
   const copy = Buffer.alloc(COPY_BYTES, ' ');
@@ -127,7 +128,7 @@ function saveMarkers(disk: Disk, folder: string, { exit, lack, lone, stoppedAt }
     if (readText(disk, path) === text) continue;
     if (text !== '' && findDiskError(() => replaceFile(disk, path, text)) === undefined) continue;
     if (!disk.exists(path)) continue;
-    // This works on a full disk. A removal ends later, and could hit the next marker of this name.
+    // Empty the file, which works on a full disk. A removal finishes later, and could hit a new marker.
     withFile(disk, path, (file) => {
       file.resize(0);
       file.syncNow();

@@ -1,4 +1,6 @@
-/** The kinds of records in a lost tail, and which of them go to the primary. The first row that fits counts. */
+/**
+ * The kinds of records in a lost log tail, and which kinds are resent. The first matching kind applies.
+ */
 import {
   BENCHMARK_TOPIC,
   type DecodedRecord,
@@ -19,7 +21,7 @@ import { findRealQueue } from '../../storing/real-queue.ts';
 /** A message in one of these topics names its own topic and queue in its properties. */
 export const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
 
-/** The other system topics have the state of brokers, such as the checkpoints of POP. */
+/** System topics with clients' messages. The others hold broker state, such as POP checkpoints. */
 const OF_CLIENTS = [BENCHMARK_TOPIC, TRACE_TOPIC];
 
 interface Facts {
@@ -35,7 +37,7 @@ export interface LostRecord extends Facts {
 }
 
 interface Kind {
-  /** The pass of a resend that takes this kind. A recall is stored after its message, but must go first. */
+  /** The pass in which this kind is resent. Recalls go first, although they follow their messages. */
   readonly pass: 'recalls' | 'messages' | 'none';
   readonly fits: (facts: Facts) => boolean;
 }
@@ -47,7 +49,7 @@ export const KINDS = {
     pass: 'none',
     fits: ({ topic }) => isSystemTopic(topic) && !OF_CLIENTS.includes(topic),
   },
-  // The primary lacks the progress that came after this copy, so the group gets the original again.
+  // Not resent: the primary lacks the group's later progress, so it delivers the original again.
   'retry or dead letter': {
     pass: 'none',
     fits: ({ properties, record, topic }) =>
@@ -60,11 +62,11 @@ export const KINDS = {
   },
   timed: { pass: 'messages', fits: isIn(TIMER_TOPIC) },
   delayed: { pass: 'messages', fits: isIn(SCHEDULE_TOPIC) },
-  // Only if the tail does not end the transaction: see `TailSurvey`.
+  // Resent only if the tail does not end the transaction; see `TailSurvey`.
   'open transaction': { pass: 'messages', fits: isIn(HALF_TOPIC) },
   'expired transaction': { pass: 'messages', fits: isIn(TRANSACTION_EXPIRED_TOPIC) },
   committed: { pass: 'messages', fits: isCommitted },
-  // A client can send such a message too, so only the primary knows whether it has the original.
+  // A client can send a message that looks like this, so the primary checks for the original.
   'delivered after a delay': { pass: 'messages', fits: hasCopies },
   ordinary: { pass: 'messages', fits: () => true },
 } as const satisfies Record<string, Kind>;
@@ -79,7 +81,7 @@ export function classify(record: DecodedRecord): LostRecord {
   return { ...facts, kind: NAMES.find((name) => KINDS[name].fits(facts)) ?? 'ordinary' };
 }
 
-/** Whether brokers store the message more than once, as it waits and is delivered. */
+/** Whether brokers store the message more than once: while it waits, and when it is delivered. */
 export function hasCopies({ properties, topic }: Facts): boolean {
   return properties.get(PROPERTY.REAL_TOPIC) === topic;
 }

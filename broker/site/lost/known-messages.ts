@@ -1,26 +1,26 @@
 /**
- * Uses the index to find which lost messages the primary's log already has. So a resend need not save
- * its progress, and neither a crash nor a second copy of a tail repeats a message. One object per
- * request.
+ * Uses the index to find out which lost messages the primary's log already has. So a resend need not
+ * save its progress, and no message is duplicated by a crash or by a second copy of a tail. Each
+ * request uses its own object.
  */
 import { PROPERTY, readRecallKey, TIMER_TOPIC } from '../../../protocol/mod.ts';
 import type { AppendStore, QueueStore, SearchStore } from '../../../store/mod.ts';
 import { findMessage } from '../../storing/store-message.ts';
 import { classify, hasCopies, type LostRecord } from './kinds.ts';
 
-/** For one key, which all messages of a batch may have. Beyond it, a message may be sent twice. */
+/** Search limits for one key, which a whole batch may share. Beyond them, duplicates are possible. */
 const SEARCH_MAX = { messages: 16_384, bytes: 32 * 1024 * 1024, words: 8, values: 64 };
 
 export class KnownMessages {
   readonly #store: QueueStore & SearchStore & AppendStore;
-  /** By topic and id: log offsets by identity. */
+  /** For each topic and message id: the log offsets of the found messages, by `identityOf`. */
   readonly #found = new Map<string, Map<string, number>>();
 
   constructor(store: QueueStore & SearchStore & AppendStore) {
     this.#store = store;
   }
 
-  /** The log offset of a copy in the topic `storedIn`. */
+  /** Returns the log offset of a copy of `lost` in the topic `storedIn`. */
   find(lost: LostRecord, storedIn: string): number | undefined {
     return this.#withIdOf(lost, storedIn).get(identityOf(lost));
   }
@@ -29,16 +29,18 @@ export class KnownMessages {
     return this.#withIdOf(lost, TIMER_TOPIC).has(recallOf(lost));
   }
 
-  /** Consumers will get this message, so a later copy in this request is not needed. */
+  /** Notes that the message was resent, so that later copies in this request are skipped. */
   noteSent(lost: LostRecord): void {
     this.#withIdOf(lost, lost.topic).set(identityOf(lost), -1);
   }
 
-  /** For a compacted topic. Undefined if the log cannot tell. */
+  /**
+   * Whether a compacted topic has a newer message with the same key; undefined if the log cannot tell.
+   */
   hasNewerValue(lost: LostRecord): boolean | undefined {
     const { minOffset, rawLog } = this.#store;
     const keys = lost.properties.get(PROPERTY.KEYS) ?? '';
-    // The index has each word of a key.
+    // The index has a separate entry for each word of a key.
     const [offsets = []] = keys
       .trim()
       .split(/ +/, SEARCH_MAX.words)
@@ -69,7 +71,7 @@ export class KnownMessages {
     return found;
   }
 
-  /** Newest first. Includes other messages whose key has the same hash. */
+  /** Returns log offsets, newest first. They include messages whose key only has the same hash. */
   #search(topic: string, key: string, hitsMax: number): number[] {
     const [store, bytes] = [this.#store, Buffer.from(key)];
     if (!store.topicNames.has(topic)) return [];
@@ -87,8 +89,9 @@ export class KnownMessages {
 }
 
 /**
- * When and where the message was first stored, and when it was born. A client that publishes a received
- * message again keeps the property, but that is a new message.
+ * Identifies a message by when and where it was first stored, and by its born time. The `RESENT`
+ * property counts only if the born time matches, because a client that republishes a message keeps the
+ * property.
  */
 export function originOf({ properties, record }: LostRecord): string {
   const [named, born] = [properties.get(PROPERTY.RESENT), `-${record.bornTimestamp}`];
@@ -108,7 +111,7 @@ function isNewer(one: LostRecord, other: LostRecord): boolean {
   return (oneMs - otherMs || oneOffset - otherOffset) > 0;
 }
 
-/** Equal for all copies of one send. An id is not enough: a producer may use it again. */
+/** A text that is equal for all copies of one send. The id is not enough: a producer may reuse it. */
 function identityOf(lost: LostRecord): string {
   if (lost.kind === 'recall') return recallOf(lost);
   const { bodyCrc, bornHost, bornTimestamp } = lost.record;

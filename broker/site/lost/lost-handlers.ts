@@ -1,7 +1,7 @@
 /**
- * An administrator goes through a lost tail page by page. The broker with the tail sends each page to
- * the primary itself. So no body reaches the administrator, and only a broker can get a lost message
- * stored. All this also works after the second site is removed.
+ * Requests with which an administrator lists and resends a lost log tail, page by page. The broker that
+ * has the tail sends each page directly to the primary. So the administrator never gets a message body,
+ * and only a broker can store a lost message. This also works after the second site is removed.
  */
 import {
   generationOf,
@@ -67,13 +67,13 @@ export function lostHandlers(parts: Parts): GroupHandlers {
   };
 }
 
-/** For the runtime information, which a broker also gives without a second site. */
+/** The number of lost messages for the runtime info. It is reported even without a second site. */
 export function lostInfo(site: Parts['site']): Record<string, string> {
   const count = site?.lost.messageCount ?? 0;
   return count === 0 ? {} : { lostMessages: String(count) };
 }
 
-/** Whether a replica calls, in a group that has changed sites and has only one now. */
+/** Whether the caller is a replica of a group that has switched sites and has only one site left. */
 function isOfFormerPair({ isFromBroker, replication, site }: Parts, command: Command): boolean {
   const { config, core } = replication;
   if (site === undefined || config.otherSiteAddr.length > 0) return false;

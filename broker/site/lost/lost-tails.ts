@@ -1,8 +1,9 @@
 /**
- * The ends of its log that this broker has given up for the other site, or is about to (ADR 67).
+ * The log tails that this broker has cut, or is about to cut, to follow the other site (ADR 67).
  *
- * Invariant: the log keeps such a tail until it has a durable copy, or a person has let it go. Without
- * room for a copy the broker does not follow, and lists and resends the tail from its log.
+ * Invariant: a tail stays in the log until it has a durable copy, or a person has discarded it. If
+ * there is no room for a copy, the broker does not follow. It then lists and resends the tail from its
+ * log.
  */
 import type { LostTail } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
@@ -27,7 +28,7 @@ export class LostTails {
   #tails: Tail[];
   /** The tail that the log still has, and why it cannot be cut yet. */
   #newest: { readonly tail: Tail; obstacle: string | undefined } | undefined;
-  /** Reading, copying and removing take turns. */
+  /** Runs reads, copies and removals one at a time. */
   #work = Promise.resolve();
 
   constructor(replication: Replication) {
@@ -42,7 +43,9 @@ export class LostTails {
     for (const tail of this.#tails) this.#enqueue(() => this.#survey(tail));
   }
 
-  /** An unread tail counts as one message, because the operator removes a group with no lost messages. */
+  /**
+   * A tail that is not read yet counts as one message, so that the operator does not remove the group.
+   */
   get messageCount(): number {
     return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 1), 0);
   }
@@ -74,7 +77,7 @@ export class LostTails {
     return this.#replication.store.rawLog.lostFiles;
   }
 
-  /** If the log goes on instead, for example after a promotion of this site, it has lost nothing. */
+  /** Omits a tail in the log if the log has continued after it, as after a promotion of this site. */
   get #all(): Tail[] {
     return this.#tails.filter(
       ({ place, range }) => place === 'copy' || isSame(range, this.#rangeFrom(range.from)),

@@ -1,4 +1,4 @@
-/** The master of the primary stores lost messages, each unless a rule says otherwise. */
+/** Stores resent lost messages on the primary's master, except those that a rule excludes. */
 import {
   RESEND_OUTCOMES,
   type ResendOutcome,
@@ -54,7 +54,7 @@ export interface ResendParts {
   readonly transactions: Transactions;
 }
 
-/** Resolves when the messages are as safe as sent ones. */
+/** Stores the messages, and resolves when they are as safe as normally sent messages. */
 export async function storeLost(parts: ResendParts, records: Buffer): Promise<ResendResult> {
   const { config, journal, role, store } = parts.replication;
   if (!role.isMaster) requirePutOk('fenced', config);

@@ -1,6 +1,6 @@
 /**
- * What one reading of a whole tail shows. Its memory grows only with the transactions that were open
- * at one time, which their master has limited.
+ * Summarizes a lost log tail in one pass. Memory use grows only with the number of transactions that
+ * were open at the same time, and the master has limited that number.
  */
 import type { JournalRecord, TailSummary } from '../../../protocol/bodies/mod.ts';
 import {
@@ -18,7 +18,7 @@ import { endedIn, keyOf } from '../../transactions/half-messages.ts';
 import { classify, KINDS, type LostRecord } from './kinds.ts';
 
 const CHANGES_MAX = 100;
-/** The tables of the journal that people change. */
+/** The journal's tables that administrators change, each with the word for one entry. */
 const NOUNS = [
   ['topics', 'topic'],
   ['groups', 'group'],
@@ -52,7 +52,7 @@ export class TailSurvey {
     }
   }
 
-  /** For later readings of a page. */
+  /** Records damage that is found later, when a page is read. */
   noteDamage(bytes: number): void {
     this.#totals.damagedBytes ||= bytes;
   }
@@ -77,7 +77,7 @@ export class TailSurvey {
     };
   }
 
-  /** Whether the tail has nothing that a person may miss. */
+  /** Whether the tail has no messages, changes, recalls or damaged bytes. */
   get isEmpty(): boolean {
     const { changes, damagedBytes, hasRecalls, messages } = this.summary;
     return messages + changes.length + damagedBytes === 0 && !hasRecalls;
@@ -100,7 +100,7 @@ export class TailSurvey {
   #noteJournal(record: DecodedRecord): void {
     const tables = record.flag === AUDIENCE.all ? recordOf(record) : undefined;
     if (tables === undefined) return;
-    // A snapshot names every key, changed or not.
+    // Skip snapshots, because a snapshot names every key, changed or not.
     if (tables.beginsSnapshot === true) this.#isInSnapshot = true;
     if (!this.#isInSnapshot) this.#noteChanges(tables);
     if (tables.endsSnapshot === true) this.#isInSnapshot = false;

@@ -20,7 +20,7 @@ export type QueuePart = LogicQueueMappingItem;
 /** The parts, oldest first; at least one can be read. */
 export type LogicalQueue = readonly QueuePart[];
 
-/** The logical queue with this id, if this broker takes its messages. */
+/** Returns the logical queue with this id, if this broker hosts the queue's newest part. */
 function findLedQueue(
   { bname, hostedQueues }: TopicQueueMappingDetail,
   queueId: number,
@@ -41,7 +41,7 @@ export function requireLedQueue(mapping: TopicQueueMappingDetail, queueId: numbe
   );
 }
 
-/** What name servers tell clients: which logical queues this broker takes messages for. */
+/** The mapping as name servers show it to clients: the logical queues that this broker can write. */
 export function shownMapping(mapping: TopicQueueMappingDetail): TopicQueueMappingInfo {
   const { hostedQueues, ...info } = mapping;
   const led = [...hostedQueues.keys()].flatMap((id) => {
@@ -67,7 +67,6 @@ export function newestPart(queue: LogicalQueue): QueuePart {
   return part;
 }
 
-/** The parts that can be read. */
 export function readableParts(queue: LogicalQueue): LogicalQueue {
   return queue.filter(hasOffsets);
 }
@@ -98,7 +97,7 @@ export function logicalOffset({ logicOffset, startOffset }: QueuePart, offset: n
   return logicOffset + Math.max(0, offset - startOffset);
 }
 
-/** The reverse of `logicalOffset`. Offsets before the part are below 0. */
+/** The reverse of `logicalOffset`. An offset before the part gives a negative result. */
 export function physicalOffset({ logicOffset, startOffset }: QueuePart, offset: number): number {
   return offset - logicOffset + startOffset;
 }

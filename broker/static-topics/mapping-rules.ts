@@ -1,17 +1,17 @@
 /**
- * Which mapping may replace the one that a broker has. A mapping with a higher epoch is newer. An
- * equal epoch may only add what was not known before: where a part begins and ends.
+ * Decides whether a new mapping may replace the broker's current mapping. A mapping with a higher epoch
+ * is newer. A mapping with the same epoch may only add where a part begins and ends.
  *
- * What has been read by logical offsets must stay there, so a part never changes its queue or its
- * first offset.
+ * A logical offset must always lead to the same message, so a part never changes its queue or first
+ * offset.
  */
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { hasOffsets, type LogicalQueue, logicalOffset, type QueuePart } from './logical-queue.ts';
 
 /**
- * Returns the mapping to use from now on: `next`, and the queues that only `known` has. `force`
- * accepts any mapping that can be used at all. Throws a `Failure` if `next` is refused.
+ * Returns the mapping to use: `next`, plus the queues that only `known` has. `force` accepts any
+ * well-formed mapping. Throws a `Failure` if `next` is refused.
  */
 export function acceptMapping(
   known: TopicQueueMappingDetail | undefined,

@@ -41,7 +41,7 @@ interface QueueFields {
 }
 
 export function logicalOffsetHandlers(parts: LogicalOffsetParts): OffsetHandlers {
-  /** Answers by `logical` if the request is about a logical queue. */
+  /** Wraps an ordinary handler, so that `logical` answers the requests about logical queues. */
   const wrap = <N extends OffsetName>(
     name: N,
     logical: (

@@ -1,6 +1,6 @@
 /**
- * What a physical queue's answer to a pull means for a reader of the logical queue. At the end of one
- * part, the reader goes on to the next part.
+ * Translates the result of a pull from a physical queue into a result for the logical queue. At the end
+ * of one part, the consumer continues with the next part.
  */
 import { responseCodes } from '../../protocol/mod.ts';
 import {
@@ -30,7 +30,7 @@ export function logicalResult(
   pulled: PullResult,
 ): PullResult & { readonly offsetDelta: number } {
   const { code, nextOffset, minOffset, maxOffset } = pulled;
-  // An operator, or a loss of the log's end, may have set the group back to an offset in this part.
+  // An offset reset, or a lost log tail, may have moved the group back to an offset in this part.
   const isSetBack =
     (code === PULL_OFFSET_MOVED || code === PULL_RETRY_IMMEDIATELY) && nextOffset < maxOffset;
   const isAtEnd = code !== SUCCESS && offset >= maxOffset && !isSetBack;
@@ -55,7 +55,9 @@ export function logicalResult(
   };
 }
 
-/** Expired messages move a consumer's offset only if they were the first of the whole queue. */
+/**
+ * Expired messages give PULL_OFFSET_MOVED only in the oldest part. In other parts, the client retries.
+ */
 function codeIn(
   queue: LogicalQueue,
   part: QueuePart,
@@ -66,7 +68,7 @@ function codeIn(
   return hasExpired && part !== oldestPart(queue) ? PULL_RETRY_IMMEDIATELY : code;
 }
 
-/** A lower bound of the end of the logical queue, which only the broker of the last part knows. */
+/** A lower bound for the end of the logical queue. Only the last part's broker knows the exact end. */
 function lastStart(queue: LogicalQueue): number {
   return readableParts(queue).at(-1)?.logicOffset ?? 0;
 }

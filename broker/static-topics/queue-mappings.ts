@@ -1,6 +1,7 @@
 /**
- * The mappings of static topics: where their logical queues are. They are stored in
- * `topicQueueMapping.json`, which exists only if there are some. Each `Topic` refers to its mapping.
+ * The mappings of static topics, which say where the logical queues are. They are stored in
+ * `topicQueueMapping.json`, which exists only if there are mappings. Each `Topic` refers to its
+ * mapping.
  */
 
 import {
@@ -40,7 +41,9 @@ export class QueueMappings {
     return this.#byTopic.get(topic);
   }
 
-  /** Sets the mapping of a topic. The caller then changes the topic, which tells name servers. */
+  /**
+   * Sets a topic's mapping. The caller must then update the topic, so that name servers are informed.
+   */
   put(mapping: TopicQueueMappingDetail): void {
     changeState(() => {
       this.#set(mapping.topic, mapping);

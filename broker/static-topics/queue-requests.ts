@@ -1,6 +1,6 @@
 /**
- * The parts of logical queues as their brokers describe them. This broker answers by its own handlers,
- * and other brokers get the same requests. `lo=false` says that a request is about a physical queue.
+ * Sends requests about the parts of a logical queue to the brokers that host them. Local parts go
+ * directly to this broker's handlers. `lo=false` marks a request as being about a physical queue.
  */
 import {
   brokerRequests,
@@ -33,7 +33,7 @@ export interface QueueRequestsParts {
   readonly ordinary: OffsetHandlers;
 }
 
-/** The compiler does not see that the handler has the type of its name. */
+/** Returns the handler for `name`, with a cast, because the compiler cannot infer its type. */
 export function handlerOf<N extends OffsetName>(
   handlers: OffsetHandlers,
   name: N,
@@ -45,7 +45,7 @@ export class QueueRequests implements PhysicalQueues {
   readonly #parts: QueueRequestsParts;
   readonly #request: Request<Table, OffsetName>;
 
-  /** For the client, the topic and the group of `request`. */
+  /** All requests are made for the client, topic and group of `request`. */
   constructor(parts: QueueRequestsParts, request: Request<Table, OffsetName>) {
     this.#parts = parts;
     this.#request = request;
@@ -77,7 +77,7 @@ export class QueueRequests implements PhysicalQueues {
     }
   }
 
-  /** Sends a request about the physical queue of a part. Throws the `Failure` that it is answered with. */
+  /** Sends a request about the physical queue of a part. Throws a `Failure` if it is refused. */
   async ask<N extends OffsetName>(
     part: QueuePart,
     name: N,

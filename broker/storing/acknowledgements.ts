@@ -1,11 +1,10 @@
 /**
- * Sends that are stored but not yet answered, in log order. Each waits until a watermark (bytes
- * written, synced, or later held by replicas) has passed the end of its record.
+ * Sends that are stored but not yet answered, in log order. Each send waits until a watermark (written,
+ * synced, or copied by replicas) has passed the end of its record.
  *
- * Invariant: entries are answered in the order in which they came, each exactly once: with success,
- * with a timeout (stored, but not on disk in time), or with a refusal because the log lost the
- * record. The ring does not grow: when it `isFull`, a send is refused as busy before anything is
- * stored.
+ * Invariant: sends are answered in the order of their arrival, each exactly once. The answer is a
+ * success, a timeout (stored, but not on disk in time), or a refusal because the log lost the record.
+ * The ring buffer does not grow: when it is full, a send is refused as busy before anything is stored.
  */
 import {
   ANSWER_FLAG,
@@ -24,7 +23,6 @@ import { assert, type Clock } from '../../runtime/mod.ts';
 import { KEY_BYTES_MAX, type SendAnswer, type Sent } from './send-answer.ts';
 import type { SendTimes } from './send-times.ts';
 
-/** The part of a connection that answers need. */
 export type Answered = Pick<
   ServerConnection,
   'closed' | 'reserve' | 'output' | 'outputEnd' | 'send'
@@ -70,7 +68,7 @@ export interface Stored extends Sent {
   special: SpecialAnswer | OnStoreResult | undefined;
 }
 
-/** What an entry may have beside its numbers. An array is `Sent.batch`. */
+/** The non-numeric data of an entry. An array holds the log offsets of a batch (`Sent.batch`). */
 type Extra = SpecialAnswer | OnStoreResult | readonly number[] | undefined;
 
 export class Acknowledgements {
@@ -121,12 +119,11 @@ export class Acknowledgements {
     return this.#tail - this.#head;
   }
 
-  /** When the oldest entry was added. */
   get oldestMs(): number | undefined {
     return this.waiting === 0 ? undefined : this.#cameMs(this.#head);
   }
 
-  /** The bytes of the log from the oldest entry to the newest. */
+  /** Number of log bytes from the oldest entry to the newest. */
   get waitingBytes(): number {
     if (this.waiting === 0) return 0;
     const end = this.#numbers[4 * ((this.#tail - 1) & this.#mask) + 1] as number;
@@ -168,11 +165,11 @@ export class Acknowledgements {
       this.#accept(slot);
     }
     if (this.#head > first) this.#noteTimes(first, this.#head, nowMs);
-    // The first slots are still in the processor's cache; the whole ring would not fit there.
+    // Reuse the first slots, which are still in the CPU cache. The whole ring would not fit in it.
     if (this.#head === this.#tail) this.#head = this.#tail = 0;
   }
 
-  /** Entries of one turn have the same time, and are usually answered together. */
+  /** Records the latencies of answered entries: in one step if all of them came in the same turn. */
   #noteTimes(first: number, end: number, nowMs: number): void {
     const { onAnswered, times } = this.#parts;
     const cameMs = this.#cameMs(first);
@@ -186,7 +183,7 @@ export class Acknowledgements {
     for (let entry = first; entry < end; entry++) {
       const sinceMs = this.#cameMs(entry);
       times.add(1, sinceMs, nowMs);
-      // Which entries were special is no longer known; there are few.
+      // It is unknown which entries were special. They are few, so count the last ones as plain.
       if (entry >= end - plain) onAnswered(responseCodes.SUCCESS, false, nowMs - sinceMs, 1);
     }
   }
@@ -251,7 +248,7 @@ export class Acknowledgements {
     onAnswered(code, wasBatch, clock.monotonicMs() - this.#cameMs(slot), 1);
   }
 
-  /** Sends the rare answers: with the general encoder, or to a callback. */
+  /** Sends an unusual answer with the general encoder, or passes the result to the entry's callback. */
   #send(slot: number, outcome: Pick<Command, 'code' | 'remark' | 'fields'>): void {
     const extra = this.#extras[slot];
     if (typeof extra === 'function') {
@@ -303,7 +300,7 @@ function isSpecial(extra: Extra): extra is SpecialAnswer {
   return typeof extra === 'object' && !isBatch(extra);
 }
 
-/** The result for callbacks, by response code. All other codes are those of timeouts. */
+/** Maps response codes to results for callbacks. All other codes mean a timeout. */
 const results: ReadonlyMap<number, StoreResult> = new Map([
   [responseCodes.SUCCESS, 'stored'],
   [responseCodes.SERVICE_NOT_AVAILABLE, 'lost'],

@@ -5,13 +5,13 @@ import type { Clock } from '../../runtime/mod.ts';
 /** How long sends wait for replicas, or for the end of a hand-over, before they are refused. */
 const HOLD_MS = 1000;
 /**
- * How long the replicas of a new master may need to connect on a busy machine. Until then every send
- * waits before it is refused, not only the sends of the first second.
+ * How long the replicas of a new master may need to connect on a busy machine. During this time, every
+ * send waits for them before it is refused, not only the sends of the first second.
  */
 const ELECTED_MS = 10_000;
 /**
- * Within this time after a hand-over, connections to the address of the group are closed. Their clients
- * then try the new master; after a refusal they would try this broker again.
+ * For this long after a hand-over, the broker closes connections to the group address instead of
+ * refusing sends. Clients then try the new master; after a refusal they would try this broker again.
  */
 const HANDED_OVER_MS = 250;
 
@@ -27,10 +27,7 @@ export class Admission {
   #handOverHold: PromiseWithResolvers<void> | undefined;
   #isHandingOver = false;
   #awaitsSlaves = false;
-  /**
-   * Checked by the fast path. It may be false although messages are accepted; `require` then
-   * decides.
-   */
+  /** Whether the fast path may accept messages. If it is false, `require` decides. */
   isOpen = false;
 
   /** `startMs`: no message is accepted before this wall-clock time. */
@@ -46,7 +43,6 @@ export class Admission {
     this.isOpen = false;
   }
 
-  /** Throws if messages are not accepted. */
   require(): void {
     if (this.isOpen) return;
     if (this.#isStopping) {
@@ -80,16 +76,14 @@ export class Admission {
     if (this.#lacksReplicas !== undefined) throw new Failure('InternalError', this.#lacksReplicas);
   }
 
-  /**
-   * The reason why the broker must not store anything that clients rely on; undefined if it may.
-   */
+  /** Why the broker must not store anything that clients rely on; undefined if it may. */
   get whyUnsafe(): string | undefined {
     if (this.#isStopping) return 'the broker is stopping';
     if (this.#awaitsSlaves) return AWAITS_SLAVES;
     return this.#isHandingOver ? 'another master takes over' : this.#lacksReplicas;
   }
 
-  /** Messages are refused while a master that has returned waits for its slaves. */
+  /** Makes a restarted master refuse messages while it waits for its slaves. */
   awaitSlaves(isWaiting: boolean): void {
     this.#awaitsSlaves = isWaiting;
     if (isWaiting) this.isOpen = false;
@@ -100,7 +94,7 @@ export class Admission {
     this.#holdsUntilMs = this.#clock.monotonicMs() + ELECTED_MS;
   }
 
-  /** Messages are refused while fewer than `min` replicas are in sync. */
+  /** Sets the number of in-sync replicas. Messages are refused while it is below `min`. */
   inSync(replicas: number, min: number): void {
     const lacks =
       replicas >= min ? undefined : `in-sync replicas not enough: ${replicas} of ${min}`;
@@ -113,8 +107,8 @@ export class Admission {
   }
 
   /**
-   * Sends wait for this promise before they call `require`. A hand-over ends, and the replicas of a
-   * new master connect, within a moment; if sends were refused meanwhile, clients would use up their
+   * Sends wait for this promise before they call `require`. It is set for a short time: during a
+   * hand-over, and while a new master's replicas connect. Refusing sends then would use up the clients'
    * retries.
    */
   get hold(): Promise<void> | undefined {

@@ -44,7 +44,6 @@ export function reasonOf(status: Refused, config: BrokerConfig): string {
   return refusals[status][1](config);
 }
 
-/** Throws unless the status is `stored`. */
 export function requirePutOk(status: AppendStatus, config: BrokerConfig): void {
   if (status === 'stored') return;
   const [name, remark] = refusals[status];

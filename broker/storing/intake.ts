@@ -33,12 +33,11 @@ import { SendTimes } from './send-times.ts';
 
 /** Maximum number of waiting sends in each ring; a power of two. */
 export const WAITING_MAX = 16_384;
-/** A replica copies this much in about a tenth of a second. */
+/** Size of the backlog at which large sends are paused. A replica copies it in about 0.1 s. */
 export const BACKLOG_BYTES = 16 * 1024 * 1024;
 const EXPIRY_CHECKS_MS = 100;
 const LOST = 'service not available now: the message could not be written';
 
-/** The timeout of waiting sends and the code that they are then answered with. */
 export interface SendTimeout {
   readonly timeoutMs: number;
   readonly remark?: string;
@@ -53,11 +52,11 @@ export interface IntakeParts {
   readonly onAnswered: OnAnswered;
   /** Whether answers can ever wait for more than the write: for the disk or for slaves. */
   readonly waitsForSafety: boolean;
-  /** Port to replication: how long answers wait, and the code that is sent after that time. */
+  /** The timeout of waiting sends, and the code that they are answered with when it expires. */
   readonly sendTimeout: () => SendTimeout;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work. */
   readonly schedule: () => void;
-  /** Ports to the fair shares: whether several tenants are active, and who pays for a copy. */
+  /** For fair sharing: whether several tenants are active, and a callback that charges for a copy. */
   readonly isShared?: () => boolean;
   readonly onCopy?: (topic: string, bytes: number) => void;
   /** Whether connections wait to be accepted. */
@@ -70,9 +69,9 @@ export class Intake {
   readonly input: Append = new Append();
   readonly output: Appended = new Appended();
   readonly times: SendTimes = new SendTimes();
-  /** Undefined without tracing. */
+  /** Undefined if tracing is off. */
   readonly spans: MessageSpans | undefined;
-  /** Port to the journal: returns true if it could open a closed topic at once. */
+  /** Set by the journal. Tries to reopen a closed topic, and returns true if that worked at once. */
   reopen: (topic: string) => boolean = () => false;
   readonly #parts: IntakeParts;
   readonly #log: AppendStore;
@@ -83,7 +82,7 @@ export class Intake {
   readonly #stored: Stored;
   readonly #keyViews = new ViewCache();
   #expiry: Timer | undefined;
-  /** The time of this turn's first message, precise enough for a timeout of seconds. */
+  /** Arrival time of this turn's first message. That is precise enough for a timeout of seconds. */
   #turnMs = 0;
   #isTurnOpen = false;
 
@@ -123,7 +122,7 @@ export class Intake {
     return this.#parts.isShared?.() === true;
   }
 
-  /** Whether so much waits for the disk or for slaves that larger sends should stay unread. */
+  /** Whether so many bytes wait for the disk or for slaves that large sends should not be read yet. */
   get hasBacklog(): boolean {
     return this.#safe !== this.#written && this.#safe.waitingBytes > BACKLOG_BYTES;
   }
@@ -143,8 +142,9 @@ export class Intake {
   }
 
   /**
-   * Call this before a client's send. After a stall, one turn may bring more sends than fit into the
-   * ring. Refusing them would cost more than storing them, so the waiting sends are answered now.
+   * Answers the waiting sends early if the ring is full. Call this before a client's send. After a
+   * stall, one turn may bring more sends than fit in the ring, and refusing them would cost more than
+   * storing them.
    */
   makeRoom(): void {
     if (!this.#written.isFull) return;
@@ -168,7 +168,7 @@ export class Intake {
     return 'stored';
   }
 
-  /** Undoes the last `append`, which nobody was told about. */
+  /** Undoes the last `append`, which must not have been acknowledged. */
   undo(topic: Topic): void {
     const { isSharded, logEnd, logOffset } = this.output;
     this.#log.rollBack(logOffset);
@@ -188,12 +188,12 @@ export class Intake {
    */
   beginBatch(bytes: number): void {
     const log = this.#log;
-    // Otherwise the store would have to write in the middle of the batch to free memory.
+    // Write now, or the store would have to write in the middle of the batch to free memory.
     if (log.appendedEnd - log.writtenEnd + bytes > STAGED_BYTES_MAX) log.commit();
     log.keepTogether(bytes);
   }
 
-  /** Removes the first part of a batch, which begins at `from` and is not acknowledged. */
+  /** Removes an unfinished batch that begins at `from` and is not acknowledged. */
   rollBack(from: LogOffset): void {
     const { writtenEnd, appendedEnd } = this.#log;
     assert(from >= writtenEnd, 'a batch of which nothing is written');
@@ -262,8 +262,8 @@ export class Intake {
   }
 
   /**
-   * Answers with `fields` when everything stored so far is safe: the log already has the sender's
-   * message. Throws a `Failure` if too many senders wait.
+   * Answers a duplicate send with `fields`, as soon as everything stored so far is safe. Throws a
+   * `Failure` if too many senders wait.
    */
   acknowledgeAgain(
     connection: ServerConnection,
@@ -298,7 +298,7 @@ export class Intake {
     ring.push(stored, this.#turnMs);
   }
 
-  /** Answers the sends whose records are written, or, if they wait for more, are safe. */
+  /** Answers the sends that are written. Sends that wait for the disk or slaves need `safeEnd`. */
   release(writtenEnd: number, safeEnd: number): void {
     this.#isTurnOpen = false;
     const nowMs = this.waiting === 0 ? 0 : this.#parts.clock.monotonicMs();
@@ -324,7 +324,7 @@ export class Intake {
     this.#expiry = undefined;
   }
 
-  /** Whether the prepared pieces can contain the key without escapes. */
+  /** Whether the fast encoder can write the key: it must be short and need no escaping. */
   #isKeyPlain({ isBinary, keys, keyStart, keyBytes }: Stored): boolean {
     if (keyBytes > KEY_BYTES_MAX) return false;
     if (isBinary) return true;

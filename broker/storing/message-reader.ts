@@ -5,7 +5,7 @@
 import { MalformedFrame, PropertyList, RecordView } from '../../protocol/mod.ts';
 import { type ConsumeQueue, QueueEntries, type RecordStore } from '../../store/mod.ts';
 
-/** Larger records get memory of their own. */
+/** Size of the reused buffer. A larger record gets its own buffer. */
 const REUSED_BYTES = 16_384;
 
 export class MessageReader {
@@ -20,7 +20,6 @@ export class MessageReader {
     this.#store = store;
   }
 
-  /** The message at `logOffset`; undefined if there is none. */
   find(logOffset: number): RecordView | undefined {
     const bytes = this.#store.findRecord(logOffset, this.#memory);
     return bytes && this.read(bytes);

@@ -1,9 +1,10 @@
 /**
- * Loads the message that a request names by its log offset, from a cold disk or from tiered storage.
+ * Loads the message that a request names by its log offset, from disk or from tiered storage.
  *
- * Access rules depend on the topic of that message, and their check cannot wait. So the check leaves
- * out a message that is not loaded, and is repeated here, in the same step as the request's work. An
- * unknown user fails the first check, and so cannot make the broker load anything.
+ * Access rules depend on the message's topic, but the access check cannot wait for a load. So the first
+ * check skips a message that is not loaded. This file repeats the check after the load, in the same
+ * step as the request's work. An unknown user fails the first check, and so cannot make the broker load
+ * anything.
  */
 import { type Command, Failure } from '../../protocol/mod.ts';
 import type { ServerConnection, ServerParts } from '../../remoting/mod.ts';
@@ -11,7 +12,6 @@ import type { LogStore, RecordStore } from '../../store/mod.ts';
 
 interface NamedMessageParts {
   readonly store: LogStore & RecordStore;
-  /** Port to `tier/`. */
   readonly tiering: {
     readonly search: { findRecord(logOffset: number): Promise<Buffer | undefined> } | undefined;
   };
@@ -22,10 +22,10 @@ interface Naming {
   readonly connection: ServerConnection;
 }
 
-/** `tiered` is undefined if the store has the message, or if there is none. */
+/** `tiered` is the record from tiered storage; undefined if the message is local or does not exist. */
 type Work<T> = (tiered: Buffer | undefined) => T | Promise<T>;
 
-/** The message for a client. A message that is being repaired must not be reported as missing. */
+/** Finds a message for a client. Throws if it is being repaired, so that it does not seem missing. */
 export function findMessage(store: RecordStore, logOffset: number): Buffer | undefined {
   const record = store.findServedRecord(logOffset);
   if (record === 'damaged') throw beingRepaired(logOffset);
@@ -37,7 +37,7 @@ export function beingRepaired(logOffset: number): Failure {
 }
 
 export class NamedMessages {
-  /** The check of the broker's ports, if there is one. */
+  /** The access check of the broker's ports, if it has one. */
   access: ServerParts['access'];
   readonly #parts: NamedMessageParts;
   readonly #unchecked = new WeakSet<Command>();
@@ -47,7 +47,7 @@ export class NamedMessages {
     this.#parts = parts;
   }
 
-  /** For the access check. After `later`, the handler of the request must use `run`. */
+  /** Gets the message for the access check. If the result is `later`, the handler must use `run`. */
   findForCheck(command: Command, logOffset: number): Buffer | 'later' | undefined {
     if (this.#checking !== undefined) return this.#checking.tiered;
     const loading = this.#isTiered(logOffset) || this.#loadCold(logOffset);
@@ -56,17 +56,17 @@ export class NamedMessages {
     return 'later';
   }
 
-  /** Calls `work` at once if nothing must be loaded. */
+  /** Loads the message, checks access, and calls `work`. Runs synchronously if no load is needed. */
   run<T>(request: Naming, logOffset: number, work: Work<T>): T | Promise<T> {
     const goOn = (tiered: Buffer | undefined) => {
       this.#requireAccess(request, tiered);
       return work(tiered);
     };
     const later = (tiered?: Buffer) => request.connection.goOn(true, () => goOn(tiered));
-    // A replica compares logs, also while the bucket is away.
+    // Skip tiered storage for a replica: it must be able to compare logs while the bucket is down.
     if (request.connection.isReplica) return goOn(undefined);
     if (this.#isTiered(logOffset)) return this.#findTiered(logOffset).then(later);
-    // The file may have left the disk meanwhile.
+    // After the load, check tiered storage too: the file may have left the disk meanwhile.
     const loaded = this.#loadCold(logOffset)?.then(() => this.#findTiered(logOffset));
     return loaded?.then(later) ?? goOn(undefined);
   }
@@ -82,7 +82,7 @@ export class NamedMessages {
       : undefined;
   }
 
-  /** Never rejects: after an error of the disk, the work hits the same error again. */
+  /** Loads the record from disk. Never rejects: after a disk error, `work` hits the same error again. */
   #loadCold(logOffset: number): Promise<unknown> | undefined {
     const { store } = this.#parts;
     const found = store.whenLoaded(() => store.findServedRecord(logOffset));

@@ -1,9 +1,9 @@
-/** The queue for which a delayed or timed message waits. */
+/** Finds the real topic and queue of a delayed or timed message. */
 import { isOpenToProducers, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 
 /**
- * Undefined unless a producer could send there. RocketMQ and earlier versions let clients write these
- * properties into the timer topic.
+ * Returns undefined for a queue that producers may not send to. The check is needed because RocketMQ
+ * and earlier versions let clients write these properties into the timer topic.
  */
 export function findRealQueue(
   properties: PropertyLookup,

@@ -19,12 +19,12 @@ import {
 /** Longest unique key in an answer encoded here; longer keys use the general encoder. */
 export const KEY_BYTES_MAX = 64;
 /**
- * Upper limit of an answer's size with one id and without its recall handle, including the bytes
- * that the last `Piece` may write after it.
+ * Maximum size of an answer with one id and no recall handle. It includes the bytes that the last
+ * `Piece` may write beyond the answer's end.
  */
 const ANSWER_BYTES_MAX = 640;
 
-/** The settings that every answer names. */
+/** The tracing settings that every answer includes. */
 export interface Tracing {
   readonly region: string;
   readonly traceOn: boolean;
@@ -103,7 +103,7 @@ export class SendAnswer {
     };
   }
 
-  /** The room that `encode` needs. */
+  /** Maximum number of bytes that `encode` may write. */
   bytesMax({ batch, recallHandle }: Sent): number {
     const ids = batch === undefined ? 0 : batch.length * (this.#host.length + 17);
     return ANSWER_BYTES_MAX + recallHandle.length + ids;
@@ -114,7 +114,7 @@ export class SendAnswer {
     return `${this.#host}${logOffset.toString(16).toUpperCase().padStart(16, '0')}`;
   }
 
-  /** Encodes a complete frame at `at`, where `bytesMax` must be free; returns its end. */
+  /** Encodes a complete frame at `at` and returns its end. `bytesMax` bytes must be free. */
   encode(output: Buffer, at: number, sent: Sent, isBinary: boolean): number {
     const view = this.#outputs.of(output);
     const end = isBinary
@@ -183,7 +183,7 @@ export class SendAnswer {
     return at;
   }
 
-  /** The host of the first id is written already. */
+  /** Writes the message ids. The caller has already written the host part of the first id. */
   #putIds(view: DataView, start: number, { logOffset, batch }: Sent): number {
     if (batch === undefined) return putHex16(view, start, logOffset);
     let at = start;
@@ -198,7 +198,7 @@ export class SendAnswer {
   }
 }
 
-/** Only a batch can be without a key. */
+/** Whether the answer includes a unique key. Only a batch can lack a key. */
 function namesKey({ batch, keyBytes }: Pick<Sent, 'batch' | 'keyBytes'>): boolean {
   return batch === undefined || keyBytes > 0;
 }
@@ -231,7 +231,7 @@ export interface Sent {
   keys: Buffer;
   keyStart: number;
   keyBytes: number;
-  /** Empty if the message cannot be taken back. */
+  /** Empty if the message cannot be recalled. */
   recallHandle: string;
 }
 

@@ -1,6 +1,4 @@
-/**
- * Counts of stored messages, for metrics and operators. Per message there are only a few additions.
- */
+/** Counts stored messages, for metrics and admin tools. Each message costs only a few additions. */
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 
@@ -33,7 +31,7 @@ export class SendCounts {
     this.#sizes(topic, isSharded).observe(bytes);
   }
 
-  /** Called after `stored` for a message that had waited for its time. */
+  /** Called after `stored` when a delayed message is delivered. */
   delivered(topic: Topic, bytes: number): void {
     this.delayedMessages++;
     this.delayedBytes += bytes;

@@ -1,8 +1,8 @@
 /**
- * The end of a turn: write the log, answer the senders, and then show consumers what is safe.
- * Features register their work for a step of it. For events of the log they use `store.observe`.
+ * The work at the end of a turn: write the log, answer the senders, and then show the safe messages to
+ * consumers. Features register hooks for these steps. For events of the log, they use `store.observe`.
  *
- * Each hook runs once a turn, never for a message. The hooks of a step must not rely on their order.
+ * Each hook runs once per turn, not per message. The hooks of one step must not rely on their order.
  */
 import type { EndingTurn } from '../../remoting/mod.ts';
 import type { AppendStore, LogStore } from '../../store/mod.ts';
@@ -10,23 +10,23 @@ import type { Intake } from './intake.ts';
 
 /** The steps, in the order in which they run. */
 interface Hooks {
-  /** What is appended here is written in this turn. */
+  /** Records that these hooks append are written in this turn. */
   readonly beforeWrite: (() => void)[];
   readonly afterWrite: (() => void)[];
-  /** Senders whose messages are safe have their answers prepared, but not sent yet. */
+  /** Run when the answers for safe messages are prepared, but not sent yet. */
   readonly afterRelease: (() => void)[];
-  /** The answers are sent, and the queues have the confirmed messages. */
+  /** Run when the answers are sent, and the confirmed messages are in their queues. */
   readonly afterCommit: ((turn: EndingTurn) => void)[];
-  /** Gets the log offset up to which senders are answered. */
+  /** These hooks get the log offset up to which senders have been answered. */
   readonly atEnd: ((safeEnd: number) => void)[];
 }
 
 export interface SendPathParts {
   readonly store: LogStore & AppendStore;
   readonly intake: Intake;
-  /** Port to replication: the log offset up to which messages are as safe as configured. */
+  /** Returns the log offset up to which messages have the configured durability. */
   readonly takeSafeEnd: () => number;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work. */
   readonly schedule: () => void;
 }
 
@@ -62,7 +62,7 @@ export class SendPath {
     for (const hook of this.#hooks.afterRelease) hook();
   }
 
-  /** Runs while producers prepare their next messages. */
+  /** Shows safe messages to consumers. Runs after the answers are sent, so producers need not wait. */
   confirm(turn: EndingTurn): void {
     const { store, takeSafeEnd } = this.#parts;
     store.commit();
@@ -71,7 +71,7 @@ export class SendPath {
     for (const hook of this.#hooks.atEnd) hook(safeEnd);
   }
 
-  /** Written messages are answered in the same turn. A sync ends between turns and needs a new turn. */
+  /** Schedules end-of-turn work when a sync has finished, because a sync finishes between turns. */
   #watchSyncs(): void {
     const { schedule, store } = this.#parts;
     if (store.flushedEnd === this.#flushedEnd) return;

@@ -1,17 +1,17 @@
 /**
- * How long senders wait for their answers: each answered message counts with its milliseconds, from
- * the turn in which it arrived. What operators see is the last full minute, as in RocketMQ.
+ * Measures how long senders wait for their answers, in milliseconds from the turn in which the message
+ * arrived. Admin tools see the last full minute, as in RocketMQ.
  *
- * Bound: two tables of 40 KB. All messages that came in one turn are added at once.
+ * Memory: two tables of 40 KB. All messages that came in one turn are added at once.
  */
 const MINUTE_MS = 60_000;
-/** Longer times count as this time. */
+/** Longer waits are counted as this value. */
 const TIME_MS_MAX = 10_000;
 
 export class SendTimes {
-  /** The longest time since the start. */
+  /** The longest wait since the broker started. */
   slowestMs = 0;
-  /** Number of messages by their whole milliseconds. */
+  /** Number of messages for each wait time in milliseconds. */
   #current = new Uint32Array(TIME_MS_MAX + 1);
   #last = new Uint32Array(TIME_MS_MAX + 1);
   #endMs = 0;
@@ -24,7 +24,7 @@ export class SendTimes {
     this.#current[slot] = (this.#current[slot] ?? 0) + messages;
   }
 
-  /** Messages of the last full minute by their milliseconds; the last entry includes longer times. */
+  /** Message counts of the last full minute by wait time in ms. The last entry includes longer waits. */
   lastMinute(nowMs: number): Uint32Array {
     if (nowMs >= this.#endMs) this.#turnOver(nowMs);
     return this.#last;

@@ -1,6 +1,6 @@
 /**
- * Stores messages without a client's request, such as retries and delayed messages. Each is a
- * changed copy of an existing message from `findMessage` or a `MessageReader`. All such code must
+ * Stores messages that the broker itself creates, such as retries and delayed messages. Each is a
+ * changed copy of a message from `findMessage` or a `MessageReader`. All code that stores copies must
  * use this file.
  */
 import {
@@ -31,10 +31,10 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
-/** The limit while several tenants are active. It is more than their requests add in an average turn. */
+/** Copies per turn while several tenants are active. Their requests add fewer in an average turn. */
 const SHARED_COPIES = 16;
 
-/** The most copies in this turn: few while connections wait, because a turn accepts one connection. */
+/** Copy limit for this turn. It is low while connections wait, because a turn accepts only one. */
 export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'>): number {
   if (intake.mustTurnBeShort) return 4;
   return intake.isShared ? SHARED_COPIES : COPIES_PER_TURN.messages;
@@ -42,7 +42,6 @@ export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'
 
 const NOTHING = Buffer.alloc(0);
 
-/** The message at `logOffset`; undefined if there is none. */
 export function findMessage(store: RecordStore, logOffset: number): DecodedRecord | undefined {
   const record = store.findRecord(logOffset);
   try {
@@ -59,7 +58,7 @@ export function findNamedMessage(store: RecordStore, logOffset: number): Decoded
   return record && store.isMessage(record) ? record : undefined;
 }
 
-/** The message of `record` in another queue. Lists each field, because a spread is much slower. */
+/** Copies the message of `record` to another queue. Lists each field, as a spread is much slower. */
 export function copyOf(
   record: DecodedRecord,
   { topic, queueId, properties }: Pick<WholeMessage, 'topic' | 'queueId' | 'properties'>,
@@ -95,7 +94,7 @@ export function storeMessage(intake: Intake, message: WholeMessage, batchCount =
     if (status === 'stored') intake.output.waits = true;
     return status;
   } finally {
-    // The next message may come from a client, whose request sets only some fields.
+    // Reset these fields, because a client's request, which may come next, does not set them.
     intake.input.isCopy = false;
     intake.input.messages = 0;
   }

@@ -90,7 +90,7 @@ export function offlineStoreOptions(config: BrokerConfig): StoreOptions {
   return storeOptions(config, { address: Buffer.alloc(4), port: 0 }, 0);
 }
 
-/** Why a broker with these settings would refuse its store. It only reads. */
+/** The reasons why a broker with these settings would refuse its store. Changes nothing on disk. */
 export function findStoreMismatches(disk: Disk, config: BrokerConfig): string[] {
   return findMismatches(disk, offlineStoreOptions(config));
 }
@@ -104,7 +104,7 @@ function diskLevels(config: BrokerConfig): StoreOptions['diskLevels'] {
     get cleanRatio() {
       return config.diskMaxUsedSpaceRatio / 100;
     },
-    /** If sends are refused, old files must always be removed. */
+    /** Never above `refuseRatio`, so that old files are always removed while sends are refused. */
     get cleanForciblyRatio() {
       const { diskSpaceCleanForciblyRatio, diskSpaceWarningLevelRatio } = config;
       return Math.min(diskSpaceCleanForciblyRatio, diskSpaceWarningLevelRatio) / 100;

@@ -1,7 +1,7 @@
 /**
- * A broker without a configured name is named after its machine. A new container with an old volume
- * is a new machine. The broker then takes the name from its store, because clients know the
- * messages under that name.
+ * Keeps a broker's name when its volume moves to a new container. A broker without a configured name is
+ * named after its machine, and a new container is a new machine. So the broker takes the name from its
+ * store, because clients know the messages under that name.
  */
 import type { Runtime } from '../../runtime/mod.ts';
 import { ownerOf } from '../../store/mod.ts';
@@ -23,6 +23,6 @@ export function withStoredNames(
     return config;
   }
   log.info('The broker takes its name from the store', { brokerName, brokerClusterName });
-  // Not a copy: the caller must see later changes of live options.
+  // Change `config` in place, because the caller must see later changes of live options.
   return Object.assign(config, { brokerName, brokerClusterName });
 }

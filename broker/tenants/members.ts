@@ -1,14 +1,14 @@
 /**
- * The rules for changes of a tenant's users. The guard keeps these users inside their tenant anyway.
- * Refusing a rule here informs its author, and also confines the user on a broker that knows no
- * tenants.
+ * The rules for changing a tenant's users. The access guard keeps these users inside their tenant
+ * anyway. But refusing an access rule here tells its author about the mistake, and also confines the
+ * user on a broker that does not support tenants.
  */
 import { whyOutside } from '../../access/mod.ts';
 import { DEFAULT_USERS_MAX, type StoredUser, type TenantInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import type { Tenants } from './tenants.ts';
 
-/** For each user that the tenant may have, so that one tenant cannot take the room of all rules. */
+/** A tenant's budget of rule bytes for each allowed user, so that no tenant uses up all the room. */
 const RULES_BYTES_MEAN = 2048;
 
 interface Members {
@@ -17,7 +17,7 @@ interface Members {
   find(name: string): StoredUser | undefined;
 }
 
-/** An administrator of `tenant` changes its users, and creates users with its prefixes. */
+/** Throws unless the user belongs to `tenant`, or is new and has one of the tenant's prefixes. */
 export function requireAdministered(users: Members, tenant: string, name: string): void {
   const { prefixes = [] } = users.tenants.all.get(tenant) ?? {};
   const user = users.find(name);
@@ -26,7 +26,7 @@ export function requireAdministered(users: Members, tenant: string, name: string
   refuse(name, `expected ${expected}`);
 }
 
-/** `user` is the state after a change. */
+/** Throws if the changed `user` does not fit its tenant. */
 export function requireFitsTenant(users: Members, name: string, user: StoredUser): void {
   if (user.tenant === undefined) {
     if (user.isTenantAdmin) refuse(name, 'only a user of a tenant can be its administrator');
@@ -37,7 +37,7 @@ export function requireFitsTenant(users: Members, name: string, user: StoredUser
   if (user.userType === 'Super') refuse(name, 'a user of a tenant cannot be Super');
   const stored = users.stored.get(name);
   const before = stored?.tenant === tenant.name ? stored : undefined;
-  // A rule whose grant has ended may stay.
+  // Check only new rules. An existing rule may stay even if its grant has ended.
   const old = new Set(before && entriesOf(before).map(textOf));
   for (const entry of entriesOf(user)) {
     const reason = old.has(textOf(entry)) ? undefined : whyOutside(tenant, entry);

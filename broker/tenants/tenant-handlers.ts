@@ -51,7 +51,7 @@ export function tenantHandlers(
   const { tenants } = users;
   const save = async (change: (nowMs: number | undefined) => void) => {
     await sharing.catchUp('change');
-    // Anybody may change the tenants of an open broker.
+    // If authentication is off, anybody can change tenants, so other groups must not copy the change.
     change(config.authenticationEnabled ? clock.wallMs() : undefined);
     await metadata.saved();
     return {};
@@ -63,7 +63,8 @@ export function tenantHandlers(
           refuse('save the tenant', 'it needs authenticationEnabled and authorizationEnabled');
         }
         const settings = changed(tenants, subject, tenantChange.decode(body));
-        // The next owner of a prefix has not agreed to these grants.
+        // Remove the grants on topics that the tenant gives up: their next owner has not agreed to
+        // them.
         for (const grant of tenants.all.get(subject)?.given ?? []) {
           if (!ownsName(settings, grant.topic)) tenants.put(grantKeyOf(grant), {}, nowMs);
         }

@@ -11,10 +11,13 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { UsersTable } from '../metadata/users-table.ts';
 
-/** For users, and for tenants and grants. A group that missed a dropped deletion revives that entry. */
+/**
+ * Maximum number of remembered deletions, once for users and once for tenants and grants. If a deletion
+ * is forgotten, a broker group that missed it brings the entry back.
+ */
 const DELETIONS_MAX = 10_000;
 export const GRANTS_MAX = { ofOwner: 500, inAll: 10_000 };
-/** For each owner and receiver, as many as can end at once. Proxies get these names with each user. */
+/** Revoked grants kept per owner and receiver: all that can end at once. Proxies get them per user. */
 const REVOKED_MAX = GRANTS_MAX.ofOwner;
 
 interface Index {
@@ -36,7 +39,7 @@ export class Tenants {
     });
   }
 
-  /** After each change, all tenants are new objects. */
+  /** All tenants by name. Each change replaces all of these objects. */
   get all(): ReadonlyMap<string, TenantInfo> {
     return this.#index.byName;
   }
@@ -46,7 +49,7 @@ export class Tenants {
     return this.#index.findOwner(name);
   }
 
-  /** Without a value, deletes the entry. Without a time, no other broker group copies the change. */
+  /** An empty value deletes the entry. If `nowMs` is undefined, other groups do not copy the change. */
   put(key: string, value: Omit<TenantEntry, 'version'>, nowMs: number | undefined): void {
     const before = this.table.entries.get(key)?.version ?? 0;
     const version = nowMs === undefined ? 0 : Math.max(Math.floor(nowMs), before + 1);
@@ -54,7 +57,7 @@ export class Tenants {
     this.#dropOldDeletions();
   }
 
-  /** Takes what is newer in another broker group. */
+  /** Adopts those entries of another broker group that are newer than ours. */
   merge(entries: ReadonlyMap<string, TenantEntry>): void {
     for (const [key, theirs] of entries) {
       const ours = this.table.entries.get(key) ?? { version: 0 };
@@ -66,8 +69,8 @@ export class Tenants {
   }
 
   /**
-   * The keys of the deletions above the limit. They are the oldest deletions of the tenant that has the
-   * most, so no tenant can push out another tenant's deletions.
+   * Returns the keys of the deletions that exceed the limit. It picks the oldest deletions of the
+   * tenant that has the most, so no tenant can push out another tenant's deletions.
    */
   findSurplus(versions: ReadonlyMap<string, number>): string[] {
     if (versions.size <= DELETIONS_MAX) return [];

@@ -1,7 +1,7 @@
 /**
- * A restored or copied store has the catalog of another cluster, and that cluster may remove the
- * objects. So the master checks them and copies them into its own folder. Until then they are read
- * where they are.
+ * Copies the tiered files that a restored or copied store still shares with another cluster, because
+ * that cluster may remove the objects. The master checks the objects and copies them into its own
+ * folder. Until then, they are read from the other cluster's folder.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -24,7 +24,9 @@ export function listBorrowed({
   return catalog.filesInUse.filter((file) => !file.folder.startsWith(folder));
 }
 
-/** The newest first, because the oldest may expire before their turn. One bad object stops no other file. */
+/**
+ * Copies the newest files first, as the oldest may expire meanwhile. A bad object stops only its file.
+ */
 export async function copyBorrowed(parts: CopyParts, signal: AbortSignal): Promise<void> {
   let failure: BucketError | undefined;
   for (const file of listBorrowed(parts).reverse()) {

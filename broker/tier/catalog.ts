@@ -1,9 +1,10 @@
 /**
- * The files of the log that are in the bucket: a table of the journal, and `gantry-tier.json`.
+ * The catalog lists the log files that are in the bucket. It is a table of the journal, and is saved in
+ * `gantry-tier.json`.
  *
- * A file may leave the disk once its entry is settled: in a part of this broker's log that is on disk
- * and confirmed. An entry from `gantry-tier.json` is unsettled until a snapshot of the journal names
- * it.
+ * A file may leave the disk once its entry is settled, which means that the entry's journal record is
+ * flushed and confirmed. An entry loaded from `gantry-tier.json` is unsettled until a journal snapshot
+ * includes it.
  */
 import type { TierCatalogTable, TieredFile } from '../../protocol/bodies/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
@@ -23,9 +24,9 @@ export class TierCatalog {
   isUnsaved = false;
   onChange: () => void = () => undefined;
   readonly #log: LogEnds;
-  /** By the start of the file. */
+  /** The key is the start offset of the file. */
   readonly #entries = new Map<string, TieredFile>();
-  /** The log must be safe up to this offset before the entry is settled. */
+  /** For each unsettled entry: the offset up to which the log must be safe to settle the entry. */
   readonly #unsettled = new Map<string, number>();
   #files: readonly TieredFile[] | undefined;
   #filesInUse: readonly TieredFile[] | undefined;
@@ -34,7 +35,7 @@ export class TierCatalog {
     this.#log = log;
   }
 
-  /** In the order of the log. The list does not change. */
+  /** The files in log order. A change creates a new array. */
   get files(): readonly TieredFile[] {
     return (this.#files ??= [...this.#entries.values()].sort((a, b) => a.start - b.start));
   }
@@ -48,7 +49,7 @@ export class TierCatalog {
     return this.files.at(-1)?.end ?? 0;
   }
 
-  /** The log from this offset on must stay. */
+  /** The log offset from which the log must stay on disk. */
   findSettledEnd(): number {
     const safeEnd = Math.min(this.#log.confirmOffset, this.#log.flushedEnd);
     let { end } = this;
@@ -66,13 +67,13 @@ export class TierCatalog {
     );
   }
 
-  /** The present entry of the same upload, if there still is one. */
+  /** Returns the current entry for the same upload as `file`, if it still exists. */
   find(file: TieredFile): TieredFile | undefined {
     const found = this.#entries.get(String(file.start));
     return found && attemptOf(found) === attemptOf(file) ? found : undefined;
   }
 
-  /** For work that has waited, during which the entry may have changed. */
+  /** Updates the current entry of `file`, which may have changed while the caller was waiting. */
   change(file: TieredFile, update: (present: TieredFile) => TieredFile): void {
     const present = this.find(file);
     const updated = present && update(present);
@@ -92,12 +93,12 @@ export class TierCatalog {
     this.dropAfter(from);
   }
 
-  /** Other records will get the log offsets from `end` on. */
+  /** Removes the files that end after `end`, because other records will get these log offsets. */
   dropAfter(end: number): void {
     for (const file of this.files) if (file.end > end) this.remove(file);
   }
 
-  // A table of the journal
+  // The catalog as a table of the journal
 
   keys(): Iterable<string> {
     return this.#entries.keys();
@@ -113,12 +114,15 @@ export class TierCatalog {
     this.#set(key, file);
   }
 
-  /** The offset must be exact: only a cut that removes the record is followed by a snapshot. */
+  /**
+   * Notes where the entry's record is. This must be exact: only a cut that removes it causes a
+   * snapshot.
+   */
   noteRecord(key: string, logOffset: number): void {
     if (this.#unsettled.has(key)) this.#unsettled.set(key, logOffset + 1);
   }
 
-  // A file
+  // The catalog as a file
 
   load({ files }: TierCatalogTable): void {
     for (const file of files) this.put(file);

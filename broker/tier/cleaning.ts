@@ -1,10 +1,10 @@
 /**
- * Removes objects from the bucket, in three steps that may each be repeated: the catalog marks what has
- * expired; when that is safe and no backup is older, the objects go; then the catalog forgets the
- * files that have none left.
+ * Removes objects from the bucket in three steps, each of which may be repeated. First, the catalog
+ * marks the expired packs. When that mark is safe and no backup is older, the objects are removed.
+ * Last, the catalog forgets the files that have no objects left.
  *
- * Only objects in the group's own folder are removed, and only for a part of the log that the catalog
- * covers. So a broker with an outdated or lost catalog removes nothing that it does not know to be unused.
+ * Only objects in the group's own folder are removed, and only for the part of the log that the catalog
+ * covers. So a broker with an outdated or lost catalog removes only objects that it knows to be unused.
  */
 import type { Bucket } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -34,7 +34,7 @@ export interface CleaningParts {
   readonly history: History;
   readonly folder: string;
   readonly uploads: { readonly folder: string | undefined };
-  /** Tiered storage is switched off, so nothing is kept. */
+  /** Whether tiered storage is switched off. Then nothing is kept. */
   readonly isOff: boolean;
   readonly epoch: () => number;
   /** The store time of a record that is appended now. */
@@ -43,13 +43,13 @@ export interface CleaningParts {
   readonly cutoffs: () => Iterable<[topic: string, cutoffMs: number]>;
   /** The next offset of the queue. */
   readonly endOf: (topic: string, queueId: number) => number | Promise<number>;
-  /** A backup may need the objects that became unused at this time or later. */
+  /** Time of the oldest backup. It may need the objects that became unused at this time or later. */
   readonly oldestBackupMs: () => number;
   /** Resolves when no election can undo the changes of the catalog. */
   readonly whenSafe: () => Promise<void>;
 }
 
-/** A directory that cannot be read keeps its packs, and its error is thrown at the end. */
+/** If a file's directory cannot be read, its packs are kept, and the error is thrown at the end. */
 export async function clean(parts: CleaningParts, signal: AbortSignal): Promise<void> {
   const { catalog, isOff } = parts;
   if (catalog.files.length === 0) return;
@@ -62,7 +62,7 @@ export async function clean(parts: CleaningParts, signal: AbortSignal): Promise<
     !isInUse(file) && file.unused.every(({ sinceMs }) => sinceMs < beforeMs);
   const { end } = catalog;
   for (const file of files.filter(isEmpty)) {
-    // The last entry says where the uploads go on.
+    // Keep the last entry, because it says where uploads continue.
     if (isOff || file.end < end) catalog.remove(file);
     else if (file.isEmpty !== true) catalog.change(file, (now) => ({ ...now, isEmpty: true }));
   }
@@ -73,7 +73,7 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   const files = parts.catalog.filesInUse;
   const findKept = keptPacksAt(parts, files.at(-1));
   const errors: unknown[] = [];
-  // Searches need the directories of all files after the first one that has messages.
+  // Only leading empty files lose their directories. Searches need the directories of all later files.
   let isFirst = true;
   for (const file of files) {
     const records = packsOf(file, { position: 0, bytes: file.recordBytes });
@@ -90,7 +90,9 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   return errors;
 }
 
-/** Chooses the packs of a file that still have messages. `last` knows which topic has a name now. */
+/**
+ * Returns a function that finds a file's packs with live messages. `last` identifies the live topics.
+ */
 function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFile | undefined) {
   const byKey = new Map(
     Array.from(cutoffs(), ([name, cutoffMs]) => [topicKey(name), { name, cutoffMs }]),
@@ -100,7 +102,7 @@ function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFil
     const rows = await history.readTable(file);
     for (const [key, { end }] of rows) {
       const name = byKey.get(topicKeyOf(key))?.name;
-      // A shorter queue belongs to a new topic, of which nothing is uploaded yet.
+      // If the queue is shorter, the topic was created again, and nothing of it is uploaded yet.
       if (name === undefined || (await endOf(name, queueIdOf(key))) < end) rows.delete(key);
     }
     return rows;
@@ -128,13 +130,13 @@ async function removeUnused(
   const findUnusedMs = (name: PackName): number | undefined => {
     const file = byAttempt.get(name.attempt);
     if (file !== undefined) return unusedSince(file, name.pack);
-    // A later epoch is that of a site which has been promoted.
+    // Keep objects from a later epoch: they belong to a site that has been promoted.
     if (name.epoch > epoch()) return undefined;
     // A file may have been uploaded again since `files` was taken.
     const own = `${folder}${name.attempt}/`;
     if (own === uploads.folder || catalog.files.some((one) => one.folder === own)) return undefined;
     const other = files.findLast(({ start }) => start <= name.start);
-    // Objects of another attempt were given up, or belong to a log that was lost.
+    // These objects are from an abandoned upload, or from a log that was lost.
     return other && (isOff || name.start < other.end) ? other.uploadedMs : undefined;
   };
   for await (const page of bucket.list(folder)) {

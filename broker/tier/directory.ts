@@ -18,9 +18,9 @@ export interface Run extends Range {
   readonly lastMs: number;
 }
 
-/** A queue at the end of a file. Its range is empty if the file has none of its messages. */
+/** The state of a queue at the end of a file. The range is empty if the file lacks the queue. */
 export interface QueueRow extends Range {
-  /** No message of this topic has a lower log offset. It changes when the topic is created again. */
+  /** A lower bound for the log offsets of the topic's messages. It changes if the topic is recreated. */
   readonly bornAt: number;
   /** The log offset of the queue's last message. */
   readonly lastAt: number;
@@ -30,7 +30,7 @@ export interface QueueRow extends Range {
   readonly runsBytes: number;
 }
 
-/** By `queueKey`. */
+/** The keys come from `queueKey`. */
 export type QueueRows = Map<string, QueueRow>;
 
 const NUMBER_BYTES = 6;
@@ -50,7 +50,7 @@ const TOPIC_KEY_BYTES = 12;
 const KEY_BYTES = TOPIC_KEY_BYTES + 4;
 const ROW_BYTES = KEY_BYTES + ROW.length * NUMBER_BYTES;
 const PAGE_ROWS = PAGE_BYTES / ROW_BYTES;
-/** This many queues of a topic share a page. */
+/** Number of neighbouring queues of a topic that share a page. */
 const NEIGHBOURS = 16;
 const UNUSED_KEY = '00'.repeat(KEY_BYTES);
 
@@ -93,7 +93,7 @@ export function decodeRuns(bytes: Buffer): Run[] {
   return Array.from({ length }, (_, index) => readNumbers(RUN, bytes, index * RUN_BYTES));
 }
 
-/** The keys of each page, with enough pages that none is too full. */
+/** Distributes the keys over pages, and uses enough pages that no page overflows. */
 export function layOutTable(keys: readonly string[]): string[][] {
   for (let length = Math.ceil((1.5 * keys.length + 1) / PAGE_ROWS); ; ) {
     const pages = Array.from({ length }, (): string[] => []);

@@ -1,12 +1,12 @@
 /**
- * Checks the disk also by the growth of the log, and not only by the clock. Otherwise fast senders use
- * up the reserve of a small disk between two checks. The journal could then confirm no upload, and
- * without that no file may be removed.
+ * Checks the disk usage whenever the log has grown by a certain amount, and not only on a timer.
+ * Otherwise fast senders could use up the reserve of a small disk between two checks. The journal could
+ * then confirm no upload, and so no file could be removed.
  */
 import type { Clock } from '../../runtime/mod.ts';
 import type { LogStore, RetentionStore } from '../../store/mod.ts';
 
-/** A share of the disk. The reserve usually is eight times as large. */
+/** Share of the disk that the log may grow by between checks. The reserve is usually 8 times that. */
 const UNCHECKED_SHARE = 0.01;
 
 export function checkDiskAsLogGrows(clock: Clock, store: LogStore & RetentionStore): void {
@@ -15,7 +15,7 @@ export function checkDiskAsLogGrows(clock: Clock, store: LogStore & RetentionSto
   const onWatermark = (): void => {
     if (Math.abs(store.writtenEnd - checkedEnd) <= stepBytes) return;
     checkedEnd = store.writtenEnd;
-    // The caller may be reading the log.
+    // Clean at the end of the turn, because the caller may be reading the log.
     clock.endOfTurn(() => store.clean());
   };
   store.observe({ onWatermark });

@@ -1,10 +1,10 @@
-/** Counts and logs the failures of tiered storage, and keeps the reasons of failures that still last. */
+/** Counts and logs the failures of tiered storage, and remembers the reasons of ongoing failures. */
 import { BucketError } from '../../bucket/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 
-/** A failed read may never be repeated, so its reason is shown only for this time. */
+/** How long a read failure is shown. It must time out, because the read may never be retried. */
 const READ_SHOWN_MS = 60_000;
 const EXPECTED = [BucketError, DiskError, StoreError, Failure];
 
@@ -26,7 +26,7 @@ export class TierFailures {
     return ofJob ?? (this.#runtime.clock.monotonicMs() < untilMs ? reason : undefined);
   }
 
-  /** Without `job`, a read has failed. */
+  /** Records a failure of the background job `job`, or of a read if `job` is undefined. */
   note(error: unknown, job?: string): void {
     const { clock, internalErrors } = this.#runtime;
     const isExpected = EXPECTED.some((kind) => error instanceof kind);

@@ -22,9 +22,9 @@ import { hashSeedOf, IndexWriter } from './index-writer.ts';
 import { type PackParts, PackWriter, type Stream } from './packs.ts';
 import { BlockFile, blocksInMemory, RecordSorter, viewed } from './record-sorter.ts';
 
-/** A run is the least that a reader fetches. Only a single record may be larger. */
+/** Maximum size of a run, the smallest unit that a reader fetches. A single record may be larger. */
 const RUN_BYTES_MAX = 256 * 1024;
-/** An upload has at least one read of the log, of this size. The disk may have no room to sort it. */
+/** Uploads up to this size, one read of the log, are sorted in memory, because the disk may be full. */
 const IN_MEMORY_BYTES = 8 * 1024 * 1024;
 
 export interface FileUploadParts extends PackParts {
@@ -36,7 +36,7 @@ export interface FileUploadParts extends PackParts {
 }
 
 export interface UploadPlan extends Stream, Pick<TieredFile, 'start' | 'end'> {
-  /** The table of the file before, without the queues that have no tiered messages any more. */
+  /** The queue table of the previous file, without the queues that have no tiered messages left. */
   readonly before: QueueRows;
   /** The upload ends early when the temporary file would get larger than about this. */
   readonly bytesMax?: number;
@@ -47,13 +47,13 @@ interface SortedQueue {
   readonly key: string;
   readonly keptMs: number;
   readonly bornAt: number;
-  /** Earlier records belong to a deleted topic of the same name. */
+  /** Log offset of the first record. Earlier records belong to a deleted topic of the same name. */
   readonly firstAt: number;
   lastAt: number;
   end: number;
   lastMs: number;
   bytes: number;
-  /** The positions of the runs count from the queue's first record. */
+  /** The positions of the runs are relative to the queue's first record. */
   readonly runs: { -readonly [Name in keyof Run]: Run[Name] }[];
   position: number;
   placedBytes: number;
@@ -219,7 +219,9 @@ class FileUpload {
     queue.bytes += size;
   }
 
-  /** Offsets go back only if the topic was deleted and created again. The queue then begins anew. */
+  /**
+   * Finds the record's queue. If its offset goes back, the topic was recreated, and the queue restarts.
+   */
   #queueOf({ logOffset, queueId, queueOffset }: ScannedRecord, topic: SortedTopic): SortedQueue {
     const known = topic.queues.get(queueId);
     if (known !== undefined && queueOffset >= known.end) return known;
@@ -233,7 +235,7 @@ class FileUpload {
     return queue;
   }
 
-  /** Topics with the same retention time lie together, so that whole packs expire. */
+  /** Places topics with the same retention time next to each other, so that whole packs expire. */
   #placeQueues(): SortedQueue[] {
     const topics = [...this.#topics.values()].sort((a, b) => (a.keptMs ?? 0) - (b.keptMs ?? 0));
     const queues = topics.flatMap((topic) => [...topic.queues.values()]);

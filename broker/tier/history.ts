@@ -35,22 +35,22 @@ const CACHED_BYTES_MAX = 8 * 1024 * 1024;
 
 export interface HistoryParts extends Omit<PackParts, 'key'> {
   readonly keys: Pick<KeyFile, 'require'>;
-  /** Undefined if there is no thread. */
+  /** Runs a read on another thread; undefined if there is no such thread. */
   readonly runRead?: ((job: ReadJob) => Promise<ReadOutcome['result']>) | undefined;
 }
 
-/** The first message of a queue that is at `offset` or later, and was stored at `fromMs` or later. */
+/** Describes the wanted message: the first at or after `offset` that was stored at or after `fromMs`. */
 export interface Wanted {
   readonly key: string;
   readonly offset: number;
   readonly fromMs: number;
-  /** The start of a file that has earlier messages, and perhaps the wanted message. */
+  /** A hint: the start of a file that has earlier messages, and perhaps the wanted message. */
   readonly near?: number | undefined;
 }
 
 export interface FoundRuns {
   readonly file: TieredFile;
-  /** The runs lie side by side, and the first run has the wanted message. */
+  /** Adjacent runs, of which the first has the wanted message. */
   readonly runs: readonly [Run, ...Run[]];
 }
 
@@ -64,7 +64,7 @@ export class History {
     this.#parts = parts;
   }
 
-  /** A file with an unusable directory fails only the searches whose answer it may have. */
+  /** A damaged directory makes the search fail only if its file may have the wanted message. */
   async findRuns(files: readonly TieredFile[], wanted: Wanted): Promise<FoundRuns | undefined> {
     try {
       return await this.#findRuns(files, wanted);
@@ -80,7 +80,7 @@ export class History {
     }
   }
 
-  /** Whether the file may have wanted messages before the messages that were found without it. */
+  /** Whether the unreadable `file` may have wanted messages that come before those in `found`. */
   async #mayHide(
     file: TieredFile,
     found: FoundRuns | undefined,
@@ -108,7 +108,7 @@ export class History {
         runs.filter((run) => run.end > offset && run.lastMs >= fromMs),
       );
       if (first !== undefined) return { file, runs: [first, ...rest] };
-      // These messages have been removed.
+      // These messages have been removed, so continue in the later files.
       offset = row.end;
       files = files.filter(({ start }) => start > file.start);
     }
@@ -150,7 +150,7 @@ export class History {
     return rows;
   }
 
-  /** The first file whose row is beyond what is wanted. The last file tells which topic has the name now. */
+  /** Finds the first file whose row reaches the wanted message. Rows of deleted topics are ignored. */
   async #search(files: readonly TieredFile[], wanted: Wanted) {
     const { key, near } = wanted;
     const rowIn = (index: number) => this.rowOf(files[index] as TieredFile, key);
@@ -177,7 +177,7 @@ export class History {
     return findRow(await this.readCached(file, position, PAGE_BYTES), key);
   }
 
-  /** Caches whole pages, because the runs of many queues share one. */
+  /** Reads through the cache, which holds whole pages, because many queues' runs share a page. */
   async readCached(file: TieredFile, position: number, length: number): Promise<Buffer> {
     if (length === 0) return Buffer.alloc(0);
     const skipped = position % PAGE_BYTES;
@@ -211,7 +211,7 @@ export class History {
   }
 }
 
-/** The catalog is trusted, so a plain file needs no line in the key file. Throws `StoreError`. */
+/** The file's encryption key; undefined if the trusted catalog says it has none. Throws `StoreError`. */
 export function keyOf(keys: HistoryParts['keys'], { folder, keyId }: TieredFile): Key | undefined {
   return keyId === NO_KEY ? undefined : keys.require(keyId, `the tiered file ${folder}`);
 }
@@ -220,7 +220,7 @@ function isBeyond(row: QueueRow | undefined, { fromMs, offset }: Wanted): row is
   return row !== undefined && row.end > offset && row.lastMs >= fromMs;
 }
 
-/** Indexes from `low` on and before `high`, at even distances. */
+/** Returns evenly spaced indexes from `low` up to, but not including, `high`. */
 function spread(low: number, high: number): number[] {
   const length = Math.min(PROBES_MAX, high - low);
   const step = (high - low + 1) / (length + 1);

@@ -18,16 +18,16 @@ export type Kind = (typeof KIND)[keyof typeof KIND];
 
 export const WORD_BYTES = 4;
 export const ENTRY_BYTES = 4 * WORD_BYTES;
-/** The position of a record whose topic was deleted before the upload. */
+/** Stands for the position of a record whose topic was deleted before the upload. */
 export const NOWHERE = 0xffff_ffff;
 const KINDS = Object.keys(KIND).length;
-/** Each kind has one slot for this much of the log. */
+/** Each kind of entry has one slot per this many bytes of the log. */
 const LOG_BYTES_A_SLOT = 256 * 1024;
 
 export interface IndexEntry {
   readonly hash: number;
   readonly detail: number;
-  /** In the stream of the file. */
+  /** Position of the record in the file's stream. */
   readonly position: number;
   readonly value: number;
 }
@@ -44,7 +44,7 @@ export function entriesAt({ indexSlots }: Indexed): number {
   return (KINDS * indexSlots + 1) * WORD_BYTES;
 }
 
-/** Neighbours in the log share a slot, because a consumer sends them back one after the other. */
+/** Neighbouring records share a slot, because a consumer sends them back one after the other. */
 export function slotOf({ indexSlots }: Indexed, kind: Kind, hash: number): number {
   const slot =
     kind === KIND.logOffset
@@ -53,7 +53,7 @@ export function slotOf({ indexSlots }: Indexed, kind: Kind, hash: number): numbe
   return kind * indexSlots + Math.floor(slot);
 }
 
-/** The entries of a light queue are read without their records, so no two names may share a hash. */
+/** A long hash of the name. Entries are used without their records, so names must not collide. */
 export function lightHashOf(name: string): Pick<IndexEntry, 'hash' | 'detail'> {
   const bytes = digest('sha256', name, 'buffer');
   return { hash: bytes.readUInt32BE(0), detail: bytes.readUInt32BE(WORD_BYTES) };

@@ -19,7 +19,9 @@ import { isStored } from './tiered-file.ts';
 /** A popular key may have millions of entries, so a slot is read in chunks. */
 const CHUNK_BYTES = 256 * 1024;
 const CACHED_RECORD_BYTES_MAX = 64 * 1024;
-/** The first round asks two files, and each further round four times as many, up to this number. */
+/**
+ * Maximum number of files searched at once. A search starts with 2, and each round takes 4 times more.
+ */
 const FILES_AT_ONCE_MAX = 32;
 
 export interface Chunk {
@@ -36,7 +38,7 @@ export class IndexReader {
     this.#history = history;
   }
 
-  /** The chunks of the files for one hash, from the newest to the oldest. They may be empty. */
+  /** Yields the index chunks for one hash, from the newest to the oldest. A chunk may be empty. */
   async *readBack(files: readonly TieredFile[], kind: Kind, hash: number): AsyncGenerator<Chunk> {
     for (
       let end = files.length, count = 2;
@@ -74,7 +76,7 @@ export class IndexReader {
     return Buffer.from(await this.#history.readCached(file, position, bytes));
   }
 
-  /** The newest first. */
+  /** Returns the ranges of the slot's chunks, newest first. */
   async #listChunks(file: TieredFile, kind: Kind, hash: number): Promise<Range[]> {
     const boundsAt = file.indexAt + slotOf(file, kind, hash) * WORD_BYTES;
     const bounds = await this.#history.readCached(file, boundsAt, 2 * WORD_BYTES);

@@ -19,7 +19,7 @@ import { type RecordSorter, viewed } from './record-sorter.ts';
 const BLANK = 0x20;
 const NO_RECORD = { logOffset: 0, size: 0, storeTimestamp: 0, tagsHash: 0 };
 
-/** Precedes each key and tag of the topic in its hash. */
+/** The hash of `topic#`, which is the prefix of each key and tag when they are hashed. */
 export function hashSeedOf(topic: string): number {
   return javaHash(`${topic}#`);
 }
@@ -40,7 +40,7 @@ export class IndexWriter {
     this.#slots = new Uint32Array(entriesAt(file) / WORD_BYTES);
   }
 
-  /** Ends the counting. Returns the part of the index before its entries, which go to `sorter`. */
+  /** Ends the counting pass. Returns the index's slot table; the entries will go to `sorter`. */
   place(sorter: RecordSorter): Buffer {
     const starts = Buffer.alloc(entriesAt(this.#file));
     let next = 0;

@@ -1,10 +1,10 @@
 /**
- * Finds the tiered messages of a light queue. There are too many such queues for the directories, so
- * the search goes back through the indexes of the files, from the queue's last message to the wanted
- * message.
+ * Finds the tiered messages of a light queue. There are too many light queues to list them in the
+ * directories. So the search goes backwards through the indexes of the files, from the queue's last
+ * message to the wanted message.
  *
- * On that way the offsets fall. Where they do not, an earlier queue had the same name, and the search
- * ends. Methods reject like `History`.
+ * Queue offsets must decrease during the search. If they do not, the entries belong to an earlier queue
+ * of the same name, and the search ends. Methods reject with the same errors as `History`.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { decodeRecord } from '../../protocol/mod.ts';
@@ -17,7 +17,7 @@ const RECORDS_AT_ONCE = 16;
 const PART_RECORDS_MAX = 128;
 const PART_BYTES = 256 * 1024;
 
-/** The tiered past of a light queue. Valid while the log begins at the same offset. */
+/** Where a light queue's tiered messages may be. Valid until the start of the log moves. */
 export interface LightPast {
   readonly name: string;
   /** The queue's first offset in the log. */
@@ -40,7 +40,7 @@ export interface LightRecord {
   readonly record: Buffer;
 }
 
-/** All messages that the queue still has from the offset `from` to `end`. */
+/** All remaining messages of the queue between the offsets `from` and `end`. */
 export interface LightPart {
   readonly from: number;
   readonly end: number;
@@ -88,7 +88,7 @@ export class LightHistory {
         offset,
         record: await this.#search.readServed(mark.file, position),
       });
-      // The first record tells whether the records are large.
+      // Read the first record alone, to find out whether the records are large.
       const some = places.splice(0, end === from ? 1 : RECORDS_AT_ONCE);
       for (const { offset, record } of await Promise.all(some.map(read))) {
         if (record !== undefined) records.push({ offset, record });
@@ -122,7 +122,7 @@ export class LightHistory {
   }
 }
 
-/** An entry has only 32 bits of its offset. The offset of an earlier queue may come out negative. */
+/** Restores full offsets from the 32 bits in each entry. An earlier queue's offsets may be negative. */
 function placesIn({ entries }: Chunk, { end, name }: LightPast): Place[] {
   if (entries.length === 0) return [];
   const { detail } = lightHashOf(name);

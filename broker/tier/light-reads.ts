@@ -1,8 +1,8 @@
 /**
- * Loads the tiered messages of light queues for their readers, which ask again when the messages are
- * there. A failed load is never taken for missing messages: readers wait, and the load is repeated.
+ * Loads the tiered messages of light queues. Readers ask again when the messages are loaded. A failed
+ * load never makes messages look missing: readers wait, and the load is repeated.
  *
- * When the cache is full, the least recently used queue leaves it.
+ * When the cache is full, the least recently used queue is evicted.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -14,7 +14,7 @@ import { Turns } from './turns.ts';
 const LOADS_MAX = 32;
 /** This many groups can read one queue at different offsets. */
 const PARTS_A_QUEUE = 4;
-/** The memory of a queue, a mark or a record, without the bytes of the record. */
+/** Estimated memory of one queue, mark or record, without the bytes of the record. */
 const OVERHEAD_BYTES = 256;
 const RETRY_MS = 300;
 
@@ -33,7 +33,7 @@ export interface LightReadsParts {
 
 type Waiting = (() => void)[];
 
-/** Valid while the log begins at `logStart`. A queue that begins anew has all its messages in the log. */
+/** Valid while the log begins at `logStart`. A recreated queue has all its messages in the log. */
 interface QueueState extends Omit<LightPast, 'files'> {
   readonly logStart: number;
   readonly lastStoreMs: number;
@@ -41,7 +41,7 @@ interface QueueState extends Omit<LightPast, 'files'> {
   known: { readonly from: number; readonly marks: readonly Mark[] };
   parts: readonly LightPart[];
   bytes: number;
-  /** Who waits for each load, by its first offset. Undefined in the pause after a failure. */
+  /** The readers waiting for each load, by the load's first offset. Undefined after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
 }
 
@@ -57,7 +57,7 @@ export class LightReads {
     this.#parts = parts;
   }
 
-  /** For an offset below the queue's `minOffset`. Returns undefined while the messages are loaded. */
+  /** Finds an offset below the queue's `minOffset`. Returns undefined while the messages are loading. */
   find(queue: LightQueue, offset: number): LightPart | undefined {
     const state = this.#stateOf(queue);
     const part = findPart(state, offset);
@@ -66,7 +66,10 @@ export class LightReads {
     return part;
   }
 
-  /** Returns false if waiting would not help `find`. Otherwise calls `done`, also after a failure. */
+  /**
+   * Starts a load if `find` needs one, and calls `done` when it ends or fails. False if none is
+   * awaited.
+   */
   loads(queue: LightQueue, offset: number, done: () => void): boolean {
     return this.#loadIfMissing(this.#stateOf(queue), offset)?.push(done) !== undefined;
   }
@@ -122,7 +125,7 @@ export class LightReads {
       await this.#turns.run(() => this.#load(state, offset));
     } catch (error) {
       this.#parts.onFailure(error);
-      // The files of the queue's marks may have moved or expired.
+      // Forget the marks, because their files may have moved or expired.
       state.known = { from: state.end, marks: [] };
       state.loads.set(offset, undefined);
       wake();

@@ -1,4 +1,4 @@
-/** What a master does for tiered storage in the background, one row each. A failed job is repeated. */
+/** The background jobs of a master for tiered storage. A failed job is repeated. */
 import type { Bucket } from '../../bucket/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { QueueStore } from '../../store/mod.ts';
@@ -15,7 +15,9 @@ import type { Uploads } from './uploads.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
-/** A cleaning reads the directory of each file, so a long history is cleaned only once a day. */
+/**
+ * Limits how often cleaning runs, as it reads each file's directory. A long history is cleaned daily.
+ */
 const CLEANED_FILES_AN_HOUR = 32;
 
 export interface MasterWorkParts {
@@ -29,7 +31,6 @@ export interface MasterWorkParts {
   readonly history: History;
   readonly retention: TierRetention;
   readonly failures: TierFailures;
-  /** The folder of the group in the bucket. */
   readonly folder: string;
   readonly epoch: () => number;
   readonly oldestBackupMs: () => number;

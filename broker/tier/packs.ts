@@ -1,9 +1,9 @@
 /**
  * The objects of one tiered log file. This is a storage format.
  *
- * They hold one stream of bytes, in pages of 16 KiB. A page is encrypted (`keys/key.ts`) or ends with
- * a CRC, and is valid only at its place. So any range of the stream can be read and checked by itself.
- * Consecutive pages form an object, a pack, which is named by its number.
+ * The objects hold one stream of bytes, in pages of 16 KiB. A page is encrypted (`keys/key.ts`) or ends
+ * with a CRC, and is valid only at its own position. So any range of the stream can be read and checked
+ * by itself. Consecutive pages form one object, called a pack, whose name is its number.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -28,7 +28,7 @@ export interface Range {
   readonly bytes: number;
 }
 
-/** The bucket has answered, and lacks these bytes. Other objects may be intact. */
+/** The bucket is reachable, but this object is missing or damaged. Other objects may be intact. */
 export class UnusableObject extends BucketError {
   readonly key: string;
 
@@ -40,7 +40,7 @@ export class UnusableObject extends BucketError {
 
 /** Holds one pack in memory. After a failure it must not be used again. */
 export class PackWriter {
-  /** Where the next byte goes. */
+  /** Position of the next byte in the stream. */
   position = 0;
   readonly #parts: PackParts;
   readonly #stream: Stream;
@@ -70,7 +70,7 @@ export class PackWriter {
     await this.write(Buffer.alloc((PAGE_BYTES - (this.position % PAGE_BYTES)) % PAGE_BYTES));
   }
 
-  /** Uploads the rest. What follows begins in a new pack. */
+  /** Uploads the current pack. The next write begins a new pack. */
   async endPack(): Promise<void> {
     await this.endPage();
     if (this.#packBytes > 0) await this.#upload();
@@ -107,7 +107,7 @@ export async function readRange(parts: PackParts, stream: Stream, range: Range):
   const read = async (pack: number): Promise<Buffer> => {
     const first = Math.max(firstPage, pack * packPages);
     const count = Math.min(endPage, (pack + 1) * packPages) - first;
-    // The pages move together in the same memory, which spares the garbage collector.
+    // Compact the pages in place, to avoid work for the garbage collector.
     const stored = await readPages(parts, stream, { first, count }, (page, index, memory) =>
       page.copy(memory, index * PAGE_BYTES),
     );

@@ -1,6 +1,6 @@
 /**
- * Tells where queues ended at one log offset that has left the disk. After a promotion, consumers'
- * offsets are compared with these ends for days. It holds the table of one file.
+ * Tells where each queue ended at a log offset that is no longer on disk. After a promotion, consumer
+ * offsets are compared with these ends for days. Only the table of one file is kept in memory.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { type QueueRows, queueKey, topicKey } from './directory.ts';
@@ -21,14 +21,14 @@ export class PastEnds {
     this.#parts = parts;
   }
 
-  /** Begins to load the table, unless that has begun already. Without `logOffset`, frees the table. */
+  /** Starts to load the table, unless it is already loading. If `logOffset` is undefined, frees it. */
   prepare(logOffset?: number): void {
     if (this.#table?.logOffset === logOffset) return;
     this.#table = logOffset === undefined ? undefined : { logOffset };
     if (this.#table !== undefined) void this.#load(this.#table);
   }
 
-  /** The end may be too low by the messages of one file. Undefined until `prepare` has succeeded. */
+  /** The queue's end, which may miss one file's messages. Undefined until `prepare` has succeeded. */
   find(topic: string, queueId: number): number | undefined {
     const rows = this.#table?.rows;
     return rows && (rows.get(queueKey(topicKey(topic), queueId))?.end ?? 0);

@@ -1,4 +1,6 @@
-/** A large read for another thread, because TLS and decryption of a record cost more than serving it. */
+/**
+ * A large read that runs on another thread, because TLS and decryption cost more than serving a record.
+ */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { Key } from '../keys/key.ts';
@@ -10,7 +12,7 @@ export interface ReadJob extends Stream, Range {
 }
 
 export interface ReadOutcome extends Counts {
-  /** The range, which shares its memory with nothing else, or the reason of a failure. */
+  /** The bytes that were read, in a buffer that nothing else uses; or the reason of a failure. */
   readonly result: Uint8Array | string;
 }
 

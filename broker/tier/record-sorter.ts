@@ -1,8 +1,8 @@
 /**
- * Puts records in order when the position of each is known. They go to a temporary file in blocks,
- * one buffer for each section of the result, and each section is then put together in memory.
+ * Sorts records whose final positions are known. The result is divided into sections. Each section has
+ * a buffer, which is written to a temporary file in blocks. Then each section is assembled in memory.
  *
- * Memory: 64 KiB for each section, and one section of 8 MiB with its last record.
+ * Memory: 64 KiB for each section, plus one section of 8 MiB with its last record.
  */
 import { copyShort, type ViewedBuffer, viewOf } from '../../protocol/mod.ts';
 import { assert, DiskError, type OpenFile } from '../../runtime/mod.ts';
@@ -10,7 +10,7 @@ import type { Range } from './packs.ts';
 
 const SECTION_BYTES = 8 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
-/** In a block, each record follows its position in the section and its size. */
+/** Size of the header before each record in a block: its position in the section, and its size. */
 const HEADER_BYTES = 8;
 const SIZE_AT = 4;
 /** Longer records are copied faster by a native call. */
@@ -26,7 +26,7 @@ interface Section extends ViewedBuffer {
 /** Several sorters may share the blocks. */
 export type Blocks = Pick<BlockFile, 'append' | 'read'>;
 
-/** For a small sort, which then works on a full disk too. */
+/** Keeps the blocks in memory, so that a small sort also works on a full disk. */
 export function blocksInMemory(): Blocks {
   const blocks: Buffer[] = [];
   return {
@@ -78,7 +78,7 @@ export class RecordSorter {
     this.#sectionBytes = sectionBytes;
   }
 
-  /** For the record at `start` of `from`. Throws `DiskError`. */
+  /** Adds the record at `start` of `from`, to be placed at `position`. Throws `DiskError`. */
   add(position: number, from: ViewedBuffer, start: number, size: number): void {
     const number = Math.floor(position / this.#sectionBytes);
     const section = (this.#sections[number] ??= newSection());
@@ -96,7 +96,9 @@ export class RecordSorter {
     section.used += size;
   }
 
-  /** The records, which must lie side by side from 0 on. Each part is valid until the next is taken. */
+  /**
+   * Yields the sorted records, which must have no gaps from 0 on. A part is valid until the next one.
+   */
   async *sorted(): AsyncGenerator<Buffer> {
     const largest = this.#sections.reduce((most, one) => Math.max(most, one?.bytes ?? 0), 0);
     const memory = Buffer.allocUnsafeSlow(largest);

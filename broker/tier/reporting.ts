@@ -5,20 +5,20 @@ import type { BrokerMeter } from '../metrics.ts';
 type Counts = Readonly<Record<string, number>>;
 
 export interface TierState {
-  /** The files that have objects. */
+  /** Number of files that have objects in the bucket. */
   readonly files: number;
   readonly borrowedFiles: number;
   readonly storedBytes: number;
   readonly waitingBytes: number;
   /** The store time of the oldest record that is not uploaded. */
   readonly oldestWaitingMs: number | undefined;
-  /** Since when a closed file waits for its upload. */
+  /** The time since which a closed file has been waiting for its upload. */
   readonly dueMs: number | undefined;
   readonly requests: Counts;
   readonly transferredBytes: Counts;
   readonly lookups: Readonly<Record<'hits' | 'misses', number>>;
   readonly failures: number;
-  /** The reason of a failure that still lasts. */
+  /** The reason of an ongoing failure. */
   readonly failure: string | undefined;
 }
 

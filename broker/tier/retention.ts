@@ -31,7 +31,7 @@ export class TierRetention {
     return this.#parts.config.tierRetentionHours === 0;
   }
 
-  /** For topics without a time of their own. A broker without the options lets nothing expire. */
+  /** The default retention time. It is infinite if the broker's options do not enable tiered storage. */
   get usualKeptMs(): number {
     const { config } = this.#parts;
     return isTiering(config) ? usualRetentionHours(config) * HOUR_MS : Number.POSITIVE_INFINITY;
@@ -41,7 +41,7 @@ export class TierRetention {
     return !this.isOff && canBeTiered(topic);
   }
 
-  /** Undefined if the topic is not tiered, or was deleted. A topic whose settings are lost has its queues. */
+  /** A topic's retention time; undefined if it is deleted or not tiered. It exists if it has queues. */
   readonly keptMsOf = (name: string): number | undefined => {
     const topic = this.#parts.topics.find(name);
     const exists = topic !== undefined || this.#parts.store.topicNames.has(name);
@@ -49,19 +49,19 @@ export class TierRetention {
     return topic?.keptMs ?? this.usualKeptMs;
   };
 
-  /** What was stored before the result has expired. After a restore, the usual time begins anew. */
+  /** The time before which messages have expired. A restore restarts the default retention period. */
   readonly cutoffMs = (keptMs: number): number => {
     const cutoffMs = this.#parts.store.expiry.cutoffMs(keptMs);
     return keptMs === this.usualKeptMs && cutoffMs < (this.#restoredMs ?? 0) ? 0 : cutoffMs;
   };
 
-  /** Undefined like `keptMsOf`. */
+  /** The time before which the topic's messages have expired; undefined if `keptMsOf` is undefined. */
   findCutoffMs(topic: string): number | undefined {
     const keptMs = this.keptMsOf(topic);
     return keptMs === undefined ? undefined : this.cutoffMs(keptMs);
   }
 
-  /** A lite topic has the time of its parent, and other light queues have the usual time. */
+  /** A lite topic has the retention time of its parent. Other light queues have the default time. */
   readonly lightCutoffMs = (name: string): number => {
     const parent = splitLiteQueue(name)?.[0];
     if (parent === undefined) return this.cutoffMs(this.usualKeptMs);

@@ -2,7 +2,7 @@
 import type { Bucket } from '../../bucket/mod.ts';
 import { Turns } from './turns.ts';
 
-/** Further requests wait in turn. There is at most one for each reader and each file of a search. */
+/** Maximum number of running requests. Others queue up: at most one per reader and per searched file. */
 const REQUESTS_MAX = 64;
 
 export type Counts = Pick<SharedBucket, 'bytes' | 'requests'>;
@@ -18,7 +18,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     this.#open = open;
   }
 
-  /** After a failure, the next request tries again. */
+  /** Opens the bucket once. After a failure, the next call tries again. */
   open(): Promise<Bucket> {
     return (this.#bucket ??= this.#open().catch((error: unknown) => {
       this.#bucket = undefined;
@@ -34,7 +34,7 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     }
   }
 
-  /** For a read that another thread makes. It takes its turn, and is counted. */
+  /** Runs a read that another thread performs, within the request limit, and counts it. */
   async delegate<T>(read: () => Promise<Counts & { readonly result: T }>): Promise<T> {
     const outcome = await this.#turns.run(read);
     this.count(outcome);

@@ -1,4 +1,4 @@
-/** What follows from an entry of the catalog. Pure. */
+/** Pure functions that derive facts from an entry of the catalog. */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
 import { PAGE_BYTES, packsOf, type Range, storedPageBytes } from './packs.ts';
@@ -13,7 +13,7 @@ export interface PackName {
   readonly pack: number;
 }
 
-/** For a name within the folder of its group. */
+/** Parses an object name that is relative to the group's folder. */
 export function parseName(name: string): PackName | undefined {
   const [attempt = '', pack = '', ...more] = name.split('/');
   const [, start, epoch] = FOLDER.exec(attempt) ?? [];
@@ -25,7 +25,7 @@ export function allPacks(file: TieredFile): number[] {
   return packsOf(file, { position: 0, bytes: endOf(file) });
 }
 
-/** The last pack of the records is shorter than other packs, and so is the very last pack. */
+/** Number of pages in a pack. The last pack of the records and the very last pack are shorter. */
 export function countPages(file: TieredFile, pack: number): number {
   const position = pack * file.packPages * PAGE_BYTES;
   const end = position < file.indexAt ? file.recordBytes : endOf(file);
@@ -36,7 +36,7 @@ export function objectBytes(file: TieredFile, pack: number): number {
   return countPages(file, pack) * storedPageBytes(file.keyId !== NO_KEY);
 }
 
-/** Since when no reader needs the pack; undefined while a reader may need it. */
+/** The time since which no reader needs the pack; undefined if a reader may still need it. */
 export function unusedSince({ unused }: TieredFile, pack: number): number | undefined {
   return unused.find(({ end, first }) => first <= pack && pack < end)?.sinceMs;
 }
@@ -45,13 +45,13 @@ export function isStored(file: TieredFile, range: Range): boolean {
   return packsOf(file, range).every((pack) => unusedSince(file, pack) === undefined);
 }
 
-/** False if no reader needs even the file's directory. */
+/** Whether readers may still need any part of the file, even if only its directory. */
 export function isInUse(file: TieredFile): boolean {
   const lastPack = Math.floor((endOf(file) - 1) / (file.packPages * PAGE_BYTES));
   return unusedSince(file, lastPack) === undefined;
 }
 
-/** `packs` are in ascending order. Returns `file` itself if all these packs are unused already. */
+/** Marks `packs` (ascending) as unused. Returns `file` itself if all of them are already unused. */
 export function withUnused(
   file: TieredFile,
   packs: readonly number[],
@@ -66,7 +66,7 @@ export function withUnused(
   return added.length === 0 ? file : { ...file, unused: [...file.unused, ...added] };
 }
 
-/** Without the unused packs, which may be kept for backups. */
+/** The file's size without its unused packs, which may still be kept for backups. */
 export function bytesInUse(file: TieredFile): number {
   const packBytes = file.packPages * PAGE_BYTES;
   const bytesBefore = (pack: number): number => {

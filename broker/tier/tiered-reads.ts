@@ -1,9 +1,9 @@
 /**
- * Loads tiered messages for the readers of the store, which ask again when the messages are there. A
- * failed load is never taken for missing messages: readers wait, and the load is repeated.
+ * Loads tiered messages for the readers of the store. Readers ask again when the messages are loaded. A
+ * failed load never makes messages look missing: readers wait, and the load is repeated.
  *
- * A reader that goes on gets the next parts in advance, each larger than the last. When the cache is
- * full, the least recently used part leaves it. Running loads take at most as much memory as the cache.
+ * For a sequential reader, the next parts are prefetched, each larger than the last. When the cache is
+ * full, the least recently used part is evicted. Running loads use at most as much memory as the cache.
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -21,12 +21,12 @@ import { Turns } from './turns.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
-/** Loaded side by side. With the part in use and the previous part, they fill a reader's cache share. */
+/** Parts to prefetch in parallel. With the current and previous part, they fill a reader's share. */
 const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
 const RETRY_MS = 300;
-/** Searches for a queue's start must not delay readers. Further searches begin when asked for again. */
+/** Limit of parallel searches for a queue's start, which must not delay readers. Others are dropped. */
 const SEARCHES_MAX = 4;
 /** After this time, a queue without tiered messages is searched again. */
 const EMPTY_MS = 60_000;
@@ -40,7 +40,7 @@ export interface TieredReadsParts {
   readonly cutoffMs: (keptMs: number) => number;
   /** Wakes the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
-  /** Throws the error again unless it is expected. */
+  /** Reports a failure. Rethrows unexpected errors. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -56,7 +56,7 @@ interface Extent {
 interface Part extends Extent {
   readonly records: Buffer;
   readonly runs: readonly Run[];
-  /** Where the last read has begun. The next read usually begins a few records later. */
+  /** Where the last read began. The next read usually begins a few records later. */
   last?: { readonly offset: number; readonly skippedBytes: number };
 }
 
@@ -69,15 +69,15 @@ interface QueueState {
   readonly id: number;
   readonly keptMs: number;
   readonly parts: Set<Part>;
-  /** Who waits for each load, by its first offset. Undefined in the pause after a failure. */
+  /** The readers waiting for each load, by the load's first offset. Undefined after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
-  /** What the loads are fetching, once they have found it. */
+  /** The ranges that running loads have found and are fetching. */
   readonly coming: Set<Extent>;
-  /** No message before this offset is left. The start may have moved when `startMs` has expired. */
+  /** The first offset that may still have a message. It may be outdated once `startMs` has expired. */
   start: number;
   startMs: number;
   isSearched: boolean;
-  /** The next load takes only one run, so that damage hides no intact messages before it. */
+  /** If true, the next load fetches only one run, so that damage does not hide earlier messages. */
   hasFailed: boolean;
 }
 
@@ -157,7 +157,8 @@ export class TieredReads {
   }
 
   #readAhead(state: QueueState, part: Part): void {
-    // A part that is loaded beyond the reader's share would leave the cache before it is read.
+    // Prefetch only within the reader's cache share. Further parts would be evicted before they are
+    // read.
     let left = Math.min(PARTS_AHEAD, Math.floor(this.#shareBytes / bytesOf(part)) - 1);
     let last: Extent | undefined = part;
     for (; last !== undefined && last.end < state.queue.minOffset && left > 0; left--) {
@@ -217,7 +218,7 @@ export class TieredReads {
     const extent = { from, end: last.end, bytes, near: found.file.start };
     state.coming.add(extent);
     try {
-      // A thread may have to start first, and a new reader must not wait for that.
+      // Read the first part on this thread, so that a new reader does not wait for a thread to start.
       const read = bytes > FIRST_PART_BYTES ? 'readOnThread' : 'read';
       const records = await this.#turns.run(
         () => history[read](found.file, { position, bytes }),
@@ -239,7 +240,9 @@ export class TieredReads {
     return skipRecords(await history.read(found.file, run), 0, fromMs).first ?? run.end;
   }
 
-  /** A moving reader has its messages in the cache, so mostly only idle readers cost requests. */
+  /**
+   * Tries the cache first. It has the messages of active readers, so mostly idle readers cost requests.
+   */
   #timeOf(state: QueueState, offset: number): number | undefined | Promise<void> {
     const fromMs = this.#parts.cutoffMs(state.keptMs);
     const part = findPart(state, offset);

@@ -1,8 +1,8 @@
 /**
- * Finds tiered messages by log offset, by key and by tag. It serves only what a pull would: nothing
- * that has expired, and nothing of a deleted topic, even if another topic has its name now.
+ * Finds tiered messages by log offset, by key and by tag. Like a pull, it returns no expired messages,
+ * and no messages of a deleted topic, even if a new topic has the same name.
  *
- * Methods reject with a `Failure` if they cannot tell. That never means that there is no such message.
+ * Methods reject with a `Failure` if the search could not be done. That never means "not found".
  */
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
 import {
@@ -25,7 +25,7 @@ import { hashSeedOf } from './index-writer.ts';
 const LOOKUPS_MAX = 128;
 const SEARCHES_MAX = 8;
 const RECORDS_AT_ONCE = 8;
-/** Less than clients wait for an answer. */
+/** Time limit of a search. It is shorter than the clients' timeout. */
 const SEARCH_MS = 2500;
 
 export interface TieredSearchParts {
@@ -43,7 +43,7 @@ export interface TieredQuery extends KeyQuery {
   readonly before: number;
   /** Whether `key` is a tag. */
   readonly isTag: boolean;
-  /** Whether `key` is a unique key. The files from the time in that key are searched first. */
+  /** Whether `key` is a unique key. Such a key contains a time, whose files are searched first. */
   readonly isUnique: boolean;
   /** The search ends when the records have this size. */
   readonly bytesMax: number;
@@ -52,7 +52,7 @@ export interface TieredQuery extends KeyQuery {
 export interface TieredHits {
   /** The newest first. */
   readonly records: Buffer[];
-  /** The time ran out: there may be older messages. */
+  /** Whether the search timed out, so that there may be older messages. */
   readonly isCut: boolean;
 }
 
@@ -66,7 +66,7 @@ export class TieredSearch {
     this.index = new IndexReader(parts.history);
   }
 
-  /** For a log offset before the start of the log. */
+  /** Finds the record at a log offset that lies before the start of the local log. */
   findRecord(logOffset: number): Promise<Buffer | undefined> {
     return this.#run('lookups', LOOKUPS_MAX, async (files) => {
       const file = files.findLast(({ start }) => start <= logOffset);
@@ -97,7 +97,7 @@ export class TieredSearch {
     });
   }
 
-  /** Undefined if the record is no longer served. Rejects like `History`. */
+  /** Undefined if the record has expired or its topic is deleted. Rejects as `History` does. */
   async readServed(file: TieredFile, position: number): Promise<Buffer | undefined> {
     const record = await this.index.readRecord(file, position);
     return record && (await this.#isServed(decodeRecord(record))) ? record : undefined;
@@ -143,7 +143,8 @@ export class TieredSearch {
       const queue = store.topic(topic).queue(queueId);
       if (queueOffset >= queue.maxOffset) return false;
       if (queue.minOffset > 0) return true;
-      // The directory does not know a new topic of that name, while the log has its first message.
+      // If the log still has the queue's first message, the topic is new, and the tiered one was
+      // deleted.
       if (!store.awaitsEntry(queue, 0)) return queue.isGone(0, store.minOffset);
       throw new Failure('SystemBusy', `A queue of ${topic} is being repaired`);
     });
@@ -169,7 +170,7 @@ export class TieredSearch {
   }
 }
 
-/** The newest first. A message may have the same key twice. */
+/** Returns the matching entries, newest first. A message may have the same key twice. */
 function candidatesIn(
   { entries, file }: Chunk,
   { before, beginMs, endMs }: TieredQuery,
@@ -186,7 +187,7 @@ function matches(record: Buffer | undefined, query: TieredQuery): record is Buff
   if (record === undefined) return false;
   const { properties, storeTimestamp, topic } = decodeRecord(record);
   if (topic !== query.topic) return false;
-  // The index on the disk also compares only the seconds of keys.
+  // For keys, compare times only to the second, as the index on disk does.
   if (!query.isTag) return true;
   const isInRange = storeTimestamp >= query.beginMs && storeTimestamp <= query.endMs;
   return isInRange && parseProperties(properties).get(PROPERTY.TAGS) === query.key;

@@ -1,9 +1,10 @@
 /**
- * Remembers the store times of tiered messages, and limits the searches for them: one scrape of the
- * metrics may ask for thousands.
+ * Caches the store times of tiered messages, and limits the searches for these times, because one
+ * metrics scrape may ask for thousands.
  *
- * Bounds: `RUNNING_MAX` searches at a time, the newest first, because its caller may still wait. Beyond
- * `WAITING_MAX`, and after a failure, searches are given up until they are asked for again.
+ * At most `RUNNING_MAX` searches run at a time. The newest runs first, because its caller may still
+ * wait. Searches beyond `WAITING_MAX`, and searches after a failure, are dropped until they are
+ * requested again.
  */
 import type { Clock } from '../../runtime/mod.ts';
 

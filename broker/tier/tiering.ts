@@ -1,8 +1,8 @@
 /**
  * Connects tiered storage (ADR 69) with the store, the journal and the group.
  *
- * It is in use if the options name a bucket or the catalog has files. So a broker without the options
- * keeps its log and lets readers wait, and does not take tiered messages for expired ones.
+ * Tiered storage is in use if the options name a bucket or the catalog has files. So a broker that has
+ * lost the options keeps its log and lets readers wait, instead of treating tiered messages as expired.
  */
 import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -49,7 +49,7 @@ export interface TierThreads {
   readonly read: (job: ReadJob, signal: AbortSignal) => Promise<ReadOutcome>;
 }
 
-/** For threads that call `runUpload` and `runRead` with the bucket of these settings. */
+/** Starts threads that call `runUpload` and `runRead` with the bucket from `settings`. */
 export type OpenTierThreads = (clock: Clock, settings: BucketSettings) => TierThreads;
 
 export interface TieringParts {
@@ -69,7 +69,7 @@ export interface TieringParts {
   readonly open: ((signal: AbortSignal) => Promise<Bucket>) | undefined;
   /** Undefined if all work is done on the broker's own thread. */
   readonly threads: TierThreads | undefined;
-  /** Port to the readers that wait for the queue. */
+  /** Wakes the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
 }
 
@@ -84,16 +84,18 @@ export class Tiering {
   search: TieredSearch | undefined;
   light: LightReads | undefined;
   readonly pastEnds: PastEnds;
-  /** Port to the readers that wait for the light queue. */
+  /** Wakes the readers that wait for the light queue. */
   onLightLoaded: (name: string) => void = () => undefined;
   readonly #uploads: Uploads;
   readonly #stopping = new AbortController();
   #isUsed = false;
   /** Aborted when this broker is no longer the master. */
   #term: AbortController | undefined;
-  /** The work of all terms so far. They share the temporary file. */
+  /**
+   * The background work of all periods as master. They run in sequence, as they share a temporary file.
+   */
   #work: Promise<unknown> = Promise.resolve();
-  /** The sums over one list of files. */
+  /** Cached totals, and the list of files that they were computed from. */
   #totals: { readonly of: readonly TieredFile[]; readonly sums: Totals } | undefined;
 
   constructor(parts: TieringParts) {
@@ -137,7 +139,7 @@ export class Tiering {
       onFailure: this.#onReadFailure,
     });
     catalog.onChange = () => {
-      // A start may apply entries and then their removal.
+      // Decide at the end of the turn: a starting broker may apply entries and then their removal.
       if (!this.#isUsed) runtime.clock.endOfTurn(() => this.#useIfNeeded());
       else store.topic(METADATA_JOURNAL_TOPIC).usesReserve = true;
     };
@@ -145,7 +147,7 @@ export class Tiering {
     role.whileMaster({ start: () => this.#lead(), stop: () => this.#term?.abort() });
   }
 
-  /** The keys without which some tiered messages cannot be read; undefined without tiered storage. */
+  /** Ids of the encryption keys that tiered messages need; undefined if tiered storage is not in use. */
   get keyIds(): readonly string[] | undefined {
     if (!this.#isUsed) return undefined;
     return [...new Set(this.#sums.keyIds.concat(this.#uploads.keyId ?? []))];
@@ -199,7 +201,7 @@ export class Tiering {
       cutoffMsOf: retention.lightCutoffMs,
       onLoaded: (name) => this.onLightLoaded(name),
     });
-    // The first reader need not wait until the client's libraries are loaded.
+    // Open the bucket early, so that the first reader does not wait for its libraries to load.
     this.#bucket.open().catch(onFailure);
     prepareToFreeBuffers();
     store.light.useTier(retention.lightCutoffMs);
@@ -211,12 +213,15 @@ export class Tiering {
     for (const topic of topics.all()) topic.applyAttributes();
   }
 
-  /** Only a settled entry frees a full disk, so the journal may use the reserve until all are settled. */
+  /**
+   * Returns up to where the log may be removed. Until all entries are settled, the journal may use the
+   * disk reserve, because only a settled entry frees a full disk.
+   */
   #settle(): number {
     const { catalog, store } = this.#parts;
     const end = catalog.findSettledEnd();
     store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
-    // Before the first file is uploaded, no delivery could free that file.
+    // Until the first file is uploaded, delivering its waiting messages would not free the file.
     store.retention.keepWaitingMessages(end > store.minOffset);
     return Math.min(end, catalog.findIncomplete(store.minOffset)?.start ?? end);
   }
@@ -240,7 +245,7 @@ export class Tiering {
     const { signal } = (this.#term = new AbortController());
     // A crash may have left the catalog of a log that has been cut since.
     catalog.dropAfter(store.writtenEnd);
-    // After tiered storage was off, what the disk still has must be uploaded again.
+    // If tiered storage was off, the files that are still on disk must be uploaded again.
     if (catalog.filesInUse.length === 0 && isTiering(config)) catalog.dropAfter(store.minOffset);
     const named = { catalog, config, epoch, journal, oldestBackupMs, runtime, store };
     const own = {

@@ -1,6 +1,6 @@
 /**
- * Limits the cost of the tasks that run at once; one task may always run. Other tasks wait in order,
- * and their callers limit how many wait.
+ * Limits the total cost of the tasks that run at once; a single task may always run. Other tasks wait
+ * in order. The callers must limit the number of waiting tasks.
  */
 export class Turns {
   readonly #costMax: number;

@@ -1,12 +1,12 @@
 /**
- * What uploads do about damage in the log and in the bucket.
+ * How uploads handle damage in the log and in the bucket.
  *
  * A file that is incomplete in the bucket is marked in the catalog, and stays on the disks until it is
  * uploaded again. Its entry is then replaced.
  *
- * Other damage fails the attempt. If the damage is still there after ten minutes, the next attempt
- * avoids it: the attempt continues an earlier table than the last, or leaves out records of the log. If
- * the disk has room, the broker waits longer for records of which a replica may have a copy.
+ * Other damage makes the upload fail. If the damage lasts ten minutes, the next attempt works around
+ * it: it builds on the queue table of an earlier file, or skips the damaged records of the log. If the
+ * disk has room, the broker waits longer for records that a replica may be able to repair.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
@@ -24,7 +24,6 @@ export interface UploadDamageParts {
   readonly store: LogStore;
   readonly catalog: TierCatalog;
   readonly bucket: Pick<Bucket, 'list'>;
-  /** The folder of the group in the bucket. */
   readonly folder: string;
 }
 
@@ -39,7 +38,7 @@ interface Damage {
 export class UploadDamage {
   readonly #parts: UploadDamageParts;
   #damage: Damage | undefined;
-  /** The start of the last file that was uploaded again for its table. */
+  /** The start of the last file that was uploaded again because its queue table was unreadable. */
   #repeatedStart: number | undefined;
 
   constructor(parts: UploadDamageParts) {
@@ -59,7 +58,7 @@ export class UploadDamage {
     if (lacksTable) this.#noteLostTable(job);
   }
 
-  /** A replica of the bucket, or a copy, may lack the newest objects. Rejects with a `BucketError`. */
+  /** Marks files that lack objects, as a replicated or copied bucket may. Rejects with `BucketError`. */
   async findIncompleteFiles(signal: AbortSignal): Promise<void> {
     const { catalog, folder, store } = this.#parts;
     for (const file of catalog.filesInUse) {
@@ -111,7 +110,7 @@ export class UploadDamage {
 
   #noteLostTable({ earlier: [last], plan: { start } }: UploadJob): void {
     if (last !== undefined && last.start >= this.#parts.store.minOffset) {
-      // Only once, or a bucket that shows no new object would be filled with copies.
+      // Upload again only once. Otherwise a bucket that hides new objects would fill up with copies.
       if (last.start !== this.#repeatedStart) this.#noteIncomplete(last);
       this.#repeatedStart = last.start;
       return;
@@ -123,7 +122,7 @@ export class UploadDamage {
     this.#parts.runtime.log.error(text, { end: start });
   }
 
-  /** Notes that damage has failed the upload from `start` on. Undefined unless the damage has lasted. */
+  /** Notes that damage made the upload from `start` fail. Returns the damage only if it has lasted. */
   #findLasting(start: number): Damage | undefined {
     const nowMs = this.#parts.runtime.clock.monotonicMs();
     if (this.#damage?.start !== start) {

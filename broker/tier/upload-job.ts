@@ -15,7 +15,7 @@ const NO_BYTES = Buffer.alloc(0);
 
 export interface UploadJob {
   readonly plan: Omit<UploadPlan, 'before'>;
-  /** The files whose table the new file may continue, the best first. */
+  /** The files on whose queue table the new file may build, the best first. */
   readonly earlier: readonly TieredFile[];
   /** Where each queue ends after the first of these files. Empty unless there are several. */
   readonly queueEnds: ReadonlyMap<string, number>;
@@ -26,9 +26,9 @@ export interface UploadJob {
   /** The damaged parts of the log to leave out, in their order. */
   readonly lost: readonly { readonly from: number; readonly end: number }[];
   readonly temporaryPath: string;
-  /** Has only the tiered topics. */
+  /** The retention time of each tiered topic. */
   readonly keptMs: ReadonlyMap<string, number>;
-  /** The id of the key that encrypts. */
+  /** The id of the key that encrypts the new file. */
   readonly keyId: string;
   /** The secrets of that key and of the keys of the earlier files, by their ids. */
   readonly secrets: ReadonlyMap<string, Uint8Array | undefined>;
@@ -72,7 +72,7 @@ export async function runUpload(
   return { result, damage, lacksTable, bytes: bucket.bytes, requests: bucket.requests };
 }
 
-/** The table to continue, without the queues whose messages are all before `keptFrom`. */
+/** Reads the queue table to build on, without the queues whose messages are all before `keptFrom`. */
 async function readLastTable(
   history: History,
   { earlier, keptFrom, queueEnds }: UploadJob,
@@ -91,8 +91,8 @@ async function readLastTable(
 }
 
 /**
- * Gives each queue that has grown in files with lost tables a row that is never too early. So readers
- * wait for these files, and find the messages when the objects are back.
+ * Adds a conservative row for each queue that grew in files whose tables are lost. So readers wait for
+ * these files, and find the messages when the objects are back.
  */
 function addLostRows(
   rows: QueueRows,

@@ -22,16 +22,16 @@ import type { SharedBucket } from './shared-bucket.ts';
 import { UploadDamage } from './upload-damage.ts';
 import type { RunUpload, UploadJob, UploadOutcome } from './upload-job.ts';
 
-/** 8 MiB. */
+/** Number of pages in a pack: 8 MiB. */
 export const PACK_PAGES = 512;
-/** The share of the free room that the sort may take. */
+/** The share of the free disk space that the sort may use. */
 const SORT_SHARE = 0.25;
-/** A full broker may soon hand its role over, which ends an upload. */
+/** Upload size limit on a full disk. It is small, because a hand-over may soon end the upload. */
 const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
-/** Uploads give way to clients until files have waited this long, or take this share of the free room. */
+/** Uploads yield to clients until files have waited this long, or fill this share of the free space. */
 const PATIENCE_MS = 120_000;
 const WAITING_SHARE = 0.25;
-/** If none of this many tables is usable, the bucket is the wrong one. */
+/** Number of earlier queue tables to try. If none is usable, this is the wrong bucket. */
 const TABLES_TRIED = 4;
 
 type LogRange = Pick<TieredFile, 'start' | 'end'>;
@@ -45,18 +45,17 @@ export interface UploadsParts {
   readonly retention: TierRetention;
   readonly bucket: Pick<SharedBucket, 'count' | 'list' | 'remove'>;
   readonly run: RunUpload;
-  /** The folder of the group in the bucket. */
   readonly folder: string;
   readonly epoch: () => number;
 }
 
 export class Uploads {
-  /** The key of the running upload. */
+  /** The encryption key of the running upload. */
   keyId: string | undefined;
   folder: string | undefined;
   readonly damage: UploadDamage;
   readonly #parts: UploadsParts;
-  /** The folder of the last attempt, unless the catalog has got it. */
+  /** The folder of the last upload, unless that upload reached the catalog. */
   #abandoned: string | undefined;
 
   constructor(parts: UploadsParts) {
@@ -64,7 +63,7 @@ export class Uploads {
     this.damage = new UploadDamage(parts);
   }
 
-  /** What the next upload will have, when the log has reached its end. */
+  /** The log range of the next upload. The log may not have reached the end of the range yet. */
   get next(): LogRange {
     const { catalog, config, store } = this.#parts;
     const [start, fileBytes] = [
@@ -74,7 +73,7 @@ export class Uploads {
     return { start, end: start - (start % fileBytes) + fileBytes };
   }
 
-  /** A crash leaves the file behind, and this broker may never be the master again. */
+  /** Removes the file that a crash left behind. No upload would, if this broker never leads again. */
   removeTemporaryFile(): Promise<void> {
     return this.#parts.runtime.disk.remove(this.#temporaryPath);
   }
@@ -104,7 +103,9 @@ export class Uploads {
     return catalog.findIncomplete(store.minOffset) ?? this.next;
   }
 
-  /** Files have been waiting since `sinceMs`. A timer calls this, so it must not throw a `DiskError`. */
+  /**
+   * Whether uploads must stop yielding to clients. Runs in a timer, so it must not throw `DiskError`.
+   */
   #isUrgent(sinceMs: number): boolean {
     const { config, runtime, store } = this.#parts;
     let freeBytes = 0;
@@ -121,11 +122,14 @@ export class Uploads {
     return `${this.#parts.config.storePathRootDir}/gantry-tier.tmp`;
   }
 
-  /** Otherwise a lasting failure would fill the bucket. It also spares a sort while the bucket is away. */
+  /**
+   * Removes the objects of the last failed upload, or repeated failures would fill the bucket. If the
+   * bucket is down, this also fails before a useless sort.
+   */
   async #removeAbandoned(signal: AbortSignal): Promise<void> {
     const { bucket } = this.#parts;
     for await (const page of this.#abandoned === undefined ? [] : bucket.list(this.#abandoned)) {
-      // What stays is removed by a cleaning, when the catalog has that part of the log.
+      // Ignore failures: cleaning removes the rest when the catalog covers that part of the log.
       await Promise.allSettled(page.map(({ key }) => bucket.remove(key)));
     }
     signal.throwIfAborted();
@@ -142,7 +146,7 @@ export class Uploads {
     const folder = `${this.#parts.folder}${offsetName(start)}_${attempt}/`;
     const roomBytes = SORT_SHARE * runtime.disk.space(storeFolder).freeBytes;
     const partBytes = Math.min(roomBytes, store.isFull ? FULL_DISK_BYTES_MAX : Infinity);
-    // A shorter entry would leave a gap in the catalog.
+    // A repeated upload must cover its whole entry, or the catalog would have a gap.
     const bytesMax = start < catalog.end ? Infinity : partBytes;
     return {
       plan: { start, end, folder, packPages: PACK_PAGES, bytesMax },
@@ -158,7 +162,9 @@ export class Uploads {
     };
   }
 
-  /** A table is skipped only after its file has left the disk, so the log begins where it ends. */
+  /**
+   * Each queue's first offset in the log. A skipped table's file has left the disk, so it ends there.
+   */
   #listLogStarts(topics: Iterable<string>): Map<string, number> {
     const starts = new Map<string, number>();
     for (const topic of topics) {

@@ -31,7 +31,7 @@ export interface ConversionParts {
   readonly tierFolder: string;
   readonly acceptsLosses: boolean;
   readonly open: () => Promise<Bucket>;
-  /** Gets sentences about the progress, and about everything that is not converted. */
+  /** Called with progress messages, and with a message about everything that is not converted. */
   readonly tell: (line: string) => void;
 }
 
@@ -39,7 +39,7 @@ export interface ConvertedTopic {
   readonly topic: string;
   messages: number;
   bytes: number;
-  /** The messages that are older than the topic's retention time. RocketMQ removes whole segments. */
+  /** Number of messages older than the topic's retention time. RocketMQ removes only whole segments. */
   expired: number;
 }
 

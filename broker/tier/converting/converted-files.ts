@@ -1,8 +1,8 @@
 /**
- * Uploads converted files, and saves the catalog after each file, so that the next run continues there.
+ * Uploads converted files. The catalog is saved after each file, so an interrupted run can continue.
  *
- * `gantry-conversion` names the folder of the upload that has begun. Only that folder is ever removed:
- * other objects may belong to a replica that was converted first, and runs already.
+ * `gantry-conversion` names the folder of the upload in progress. Only that folder is ever removed:
+ * other objects may belong to a replica that was converted earlier and is already running.
  */
 import type { Bucket } from '../../../bucket/mod.ts';
 import { type TierCatalogTable, tierCatalogTable } from '../../../protocol/bodies/mod.ts';
@@ -70,7 +70,7 @@ export class ConvertedFiles implements AsyncDisposable {
     await runtime.disk.remove(this.#notePath);
   }
 
-  /** Two catalogs in one folder would remove each other's objects. */
+  /** Throws if another catalog uses the folder, because the two would remove each other's objects. */
   async requireOwnFolder(): Promise<void> {
     if (this.#catalog.files.length > 0) return;
     for await (const [object] of this.#parts.bucket.list(this.#folder)) {

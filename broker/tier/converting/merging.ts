@@ -1,6 +1,7 @@
 /**
- * Reads the records of many queues, hour by hour of their store times, so that the converted files
- * expire in order. Retention times are whole hours, so a finer order would free nothing earlier.
+ * Reads the records of many queues in the order of their store times, hour by hour, so that the
+ * converted files expire in order. Retention times are whole hours, so a finer order would free nothing
+ * earlier.
  *
  * Only one queue is open at a time. Each other queue needs memory only for a few numbers.
  */
@@ -28,7 +29,7 @@ export function* mergeByTime(
   spans: readonly Span[],
   onLoss: (loss: Loss) => void,
 ): Generator<MergedRecord> {
-  // The first round takes no record, and learns the first time of each queue.
+  // The first round reads no records. It only finds the first store time of each queue.
   let untilMs = Number.NEGATIVE_INFINITY;
   let cursors = spans.map((span): Cursor => ({ ...span, next: span.first, nextMs: untilMs }));
   while (cursors.length > 0) {

@@ -1,17 +1,17 @@
 /**
- * Chooses log offsets for the converted records: RocketMQ has replaced the original ones by positions
- * in the tier. They must be below the local log, where old offset ids point too. So that an old id
- * finds no other message, the new offsets
+ * Chooses log offsets for the converted records, because RocketMQ's tier has lost the original offsets.
+ * The new offsets must be below the local log, where old offset ids point too. An old id should not
+ * find another message, so the new offsets:
  *
- * - lie close together, as low as possible: there the log had messages that expired long ago;
- * - begin after all positions in the tier, which RocketMQ gave to consumers as offsets, if there is room;
- * - are odd, and so never where records of one even size begin.
+ * - lie close together and as low as possible, where the messages expired long ago;
+ * - begin above all tier positions if there is room, because RocketMQ gave consumers these as offsets;
+ * - are odd, so they miss all records if the records have one even size.
  *
- * At worst, one in 64 of the old ids within that range names a new offset.
+ * At worst, one in 64 of the old ids within that range matches a new offset.
  */
 import { StoreError } from '../../../store/mod.ts';
 
-/** Below the size of any record. With a smaller step, too many records share a slot of the index. */
+/** Distance between new offsets, below any record's size. A smaller step crowds the index slots. */
 const STEP_MAX = 64;
 
 export interface OffsetRoom {
@@ -23,7 +23,7 @@ export interface OffsetRoom {
   readonly records: number;
 }
 
-/** The offset of the first record, and the distance from each to the next. Throws `StoreError`. */
+/** Returns the first record's offset and the distance between records. Throws `StoreError`. */
 export function chooseOffsets({ end, from, records, tierEnd }: OffsetRoom) {
   const lowest = makeOdd(from);
   const step = Math.min(STEP_MAX, 2 * Math.floor((end - lowest) / (2 * records)));

@@ -14,7 +14,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** Messages that consumers will not get. `reason` is a predicate, such as "are damaged". */
+/** Messages that consumers will not get. `reason` continues a sentence, such as "are damaged". */
 export interface Loss extends Span {
   readonly reason: string;
 }
@@ -22,7 +22,7 @@ export interface Loss extends Span {
 export interface Plan {
   readonly spans: Span[];
   readonly losses: Loss[];
-  /** The topics that have messages in RocketMQ's tier and get none in ours. */
+  /** The topics that have messages in RocketMQ's tier, but of which no message is converted. */
   readonly leftOut: Set<string>;
 }
 
@@ -72,7 +72,7 @@ function addQueue(parts: PlanParts, plan: Plan, tiered: Span, reader: TieredQueu
   add(plan.losses, { queue, first: beyondStart, end: tiered.end, reason: REASONS.beyond });
 }
 
-/** RocketMQ may have run since the row was made, and the topic may have been created again. */
+/** Whether the row is from the same topic. RocketMQ may have deleted and recreated the topic since. */
 function continuesRow(row: QueueRow, tiered: Span, reader: TieredQueueReader): boolean {
   return (reader.find(Math.min(row.end, tiered.end) - 1)?.storeTimestamp ?? 0) <= row.lastMs;
 }

@@ -1,4 +1,6 @@
-/** How long RocketMQ kept tiered messages, and how long this broker will. A move must not shorten it. */
+/**
+ * Compares RocketMQ's retention time for tiered messages with this broker's, which must not be shorter.
+ */
 import { type StoppedStore, StoreError } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { cleanupOf } from '../../topics/attributes.ts';
@@ -26,7 +28,7 @@ export class Retention {
     return this.#keptMs.get(topic);
   };
 
-  /** `settings` come from RocketMQ's file; `reserved` has the hours of topics. Throws `StoreError`. */
+  /** Throws `StoreError` if retention would shrink. `reserved` has RocketMQ's hours for each topic. */
   requireAsLong(
     settings: ReadonlyMap<string, string>,
     reserved: ReadonlyMap<string, number>,

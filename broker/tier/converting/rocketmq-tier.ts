@@ -32,12 +32,12 @@ type Names = Pick<BrokerConfig, 'brokerClusterName' | 'brokerName' | 'storePathR
 
 interface Segments {
   readonly starts: readonly number[];
-  /** The end according to the listing. The last file may be longer. */
+  /** The end position according to the file listing. The last file may be longer. */
   readonly end: number;
 }
 
 export interface TieredQueue {
-  /** Only the present name of the broker counts for RocketMQ. */
+  /** The broker name in the queue's path. RocketMQ itself reads only the broker's current name. */
   readonly brokerName: string;
   readonly topic: string;
   readonly queueId: number;
@@ -49,7 +49,7 @@ export interface TieredQueue {
 
 export interface RocketmqTier {
   readonly queues: readonly TieredQueue[];
-  /** The hours of the topics with `reserve.time`. */
+  /** The retention time in hours of each topic that has the attribute `reserve.time`. */
   readonly reservedHours: ReadonlyMap<string, number>;
 }
 
@@ -96,7 +96,9 @@ export class TieredQueueReader implements Disposable {
     this.#entries = open('CONSUME_QUEUE', queue.entries);
   }
 
-  /** The offsets of the messages that RocketMQ has not removed. Entries outlive their records. */
+  /**
+   * The range of queue offsets whose records RocketMQ has not removed. Entries outlive their records.
+   */
   findRange(): { first: number; end: number } {
     const { entries, records } = this.#queue;
     const end = Math.floor(Math.max(entries.end, this.#entries.findEnd()) / ENTRY_BYTES);
@@ -109,8 +111,8 @@ export class TieredQueueReader implements Disposable {
   }
 
   /**
-   * The record with this message, which fills its `buffer` and is valid until the next call. Undefined
-   * if it is missing or damaged.
+   * Returns the record at this queue offset; undefined if it is missing or damaged. The record fills
+   * its `buffer`, and is valid until the next call.
    */
   find(offset: number): ScannedRecord | undefined {
     const entry = this.#findEntry(offset);

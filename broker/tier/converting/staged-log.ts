@@ -1,6 +1,6 @@
 /**
- * Collects converted records in a temporary file, from which they are read like a file of the log.
- * It holds one block of them in memory.
+ * Collects converted records in a temporary file, from which they are read like a log file. Only one
+ * block of records is in memory.
  */
 import { RECORD, writeLong } from '../../../protocol/mod.ts';
 import { assert, DiskError, type OpenFile } from '../../../runtime/mod.ts';
@@ -20,7 +20,7 @@ export class StagedLog {
   end: number;
   bytes = 0;
   readonly #file: OpenFile;
-  /** By the log offset of the first record. */
+  /** The key is the log offset of the block's first record. */
   readonly #blocks = new Map<number, Block>();
   #buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
   #used = 0;

@@ -34,25 +34,25 @@ export interface DeliveryParts {
   readonly runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>;
   readonly store: RecordStore;
   readonly config: RollConfig;
-  /** Called when a message that was to be delivered `later` has been read from the disk. */
+  /** Called when the record of a message whose outcome was `later` has been loaded from disk. */
   readonly onLoaded: () => void;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
-  /** Port to the acting master: what a slave has delivered through other groups. */
+  /** The messages that an acting master has already delivered through other broker groups. */
   readonly escaped: {
     readonly isAwaited: boolean;
     hasTimed(dueMs: number, logOffset: number): boolean;
   };
 }
 
-/** `later`: the message cannot be stored now. `damaged`: the timer log names something else. */
+/** `later`: the message cannot be stored now. `damaged`: the timer log points to a wrong record. */
 export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'later' | 'damaged';
 
-/** The statuses after which the same message can be stored later. */
+/** Append failures that are temporary, so that the message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 
-/** When a message is cold, this many of the next messages are loaded too. */
+/** If a message must be loaded from disk, this many following messages are loaded too. */
 const MESSAGES_AHEAD = 128;
 
 type Slot = Pick<OpenSlot, 'due' | 'startMs' | 'isRecalled'>;
@@ -84,7 +84,7 @@ export class Delivery {
     return record && readOrPostpone(this.#reading, record, this.#reader.properties)?.recalls;
   };
 
-  /** The next master would hit the same bug, so a bug only postpones the message. */
+  /** Delivers one message. A bug only postpones the message, as the next master would hit it too. */
   deliver(logOffset: number, slot: Slot): Outcome {
     try {
       return this.#deliverAt(logOffset, slot);
@@ -183,7 +183,7 @@ export class Delivery {
     const copy = copyOf(record, destination);
     let status = storeMessage(intake, copy);
     if (status !== 'stored' && !TEMPORARY.includes(status)) {
-      // There may be no room for the added properties, which are only for information.
+      // Retry without the added properties. They are only informative, and may not have fitted.
       status = storeMessage(intake, { ...copy, properties: record.properties });
     }
     if (status === 'stored') return done;

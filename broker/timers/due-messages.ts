@@ -1,7 +1,7 @@
 /**
- * Messages of the open slot, with the first due message at the front. Each takes two numbers. There are
- * at most `capacity` messages, so a slot with millions of messages takes no more memory than other
- * slots.
+ * A priority queue of the open slot's messages, ordered by due time. Each message takes two numbers.
+ * The queue holds at most `capacity` messages, so even a slot with millions of messages needs no more
+ * memory.
  */
 export class DueMessages {
   readonly #capacity: number;

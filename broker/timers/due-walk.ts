@@ -14,8 +14,8 @@ import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
 const UNITS_AT_ONCE = 2048;
 
 /**
- * Only a master can store a message again for a further wait. The notes of POP, which go to a system
- * topic, mean nothing to another group.
+ * Whether an acting master may pass the message to another group. Not if the message must wait again,
+ * which only a master can arrange; and not POP's records, which mean nothing to another group.
  */
 export function mayEscape(timed: TimedMessage): boolean {
   return slotOf(timed) === timed.outMs && !isSystemTopic(timed.topic);
@@ -26,7 +26,7 @@ export class DueWalk {
   readonly #reader: MessageReader;
   readonly #internalErrors: InternalErrors;
   readonly #precisionMs: number;
-  /** All messages that are due until this time were found. */
+  /** All messages that are due up to this time have been found. */
   untilMs: number;
 
   constructor(
@@ -70,7 +70,7 @@ export class DueWalk {
       this.#internalErrors.attempt('a timed message', () =>
         readTimed(record, properties, this.#precisionMs),
       );
-    // The message must not count as delivered: the master may be able to read it.
+    // Report an unreadable message, or it would count as delivered. The master may be able to read it.
     if (timed === undefined) return true;
     const isRecalled =
       timed.recalls !== undefined || this.#slot.isRecalled(timed.topic, properties);

@@ -17,7 +17,7 @@ export interface OpenSlotParts {
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly precisionMs: number;
-  /** The key that the message at `logOffset` recalls; false while that message is repaired. */
+  /** The key that the record at `logOffset` recalls; false while that record is being repaired. */
   readonly recalledBy: (logOffset: number) => string | undefined | false;
 }
 
@@ -25,7 +25,7 @@ export class OpenSlot {
   readonly #parts: OpenSlotParts;
   readonly due: DueMessages = new DueMessages(MESSAGES_MAX);
   readonly #recalled = new Set<string>();
-  /** The next unit to read. */
+  /** Position of the next unit to read in the timer log. */
   #unread = NONE;
   #untilMs = 0;
   startMs = 0;
@@ -48,7 +48,7 @@ export class OpenSlot {
     return this.due.isFull;
   }
 
-  /** Messages that are due until `untilMs` are delivered already. */
+  /** Opens a slot. Its messages that are due up to `untilMs` are already delivered. */
   open(startMs: number, untilMs = 0): void {
     this.startMs = startMs;
     this.#untilMs = untilMs;
@@ -84,7 +84,7 @@ export class OpenSlot {
     return true;
   }
 
-  /** The time up to which messages are delivered, once all read messages due before `nowMs` are done. */
+  /** The time up to which all messages are delivered. Call this after delivering up to `nowMs`. */
   deliveredUntil(nowMs: number): number {
     return Math.min(this.#unread === NONE ? nowMs : this.#untilMs, this.due.firstMs - 1);
   }

@@ -1,14 +1,14 @@
 /**
- * A message with a long wait is stored again on its way, so that it does not keep an old file of the
- * log. Usually that happens every two days. With tiered storage the disk has room for only
- * `fileReservedTime`, so the master writes a shorter time into the message. Replicas follow the message,
- * whatever their own options are.
+ * A message with a long delay is stored again ("rolled") from time to time, so that it does not keep an
+ * old log file on disk. Usually that happens every two days. With tiered storage, the disk has room for
+ * only `fileReservedTime`, so the master writes a shorter interval into the message. Replicas use the
+ * interval in the message, whatever their own options say.
  */
 import { PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
 const HOUR_MS = 3_600_000;
-/** The same number as in RocketMQ. */
+/** The default roll interval, in slots. RocketMQ uses the same number. */
 const ROLL_SLOTS = 172_800;
 
 export type RollConfig = Pick<
@@ -40,12 +40,12 @@ export function setRollTime(properties: Properties, config: RollConfig, nowMs: n
   else properties.delete(PROPERTY.TIMER_ROLL_MS);
 }
 
-/** The time that applies to a stored message. */
+/** The roll interval of a stored message. */
 export function rollMsOf(properties: PropertyLookup, precisionMs: number): number {
   return fitRollMs(Number(properties.get(PROPERTY.TIMER_ROLL_MS)) || Infinity, precisionMs);
 }
 
-/** An even number of slots, because a message may wait for half of this time. */
+/** Rounds the interval to an even number of slots, because a message may wait for half of it. */
 function fitRollMs(wantedMs: number, precisionMs: number): number {
   const pairs = Math.floor(Math.max(wantedMs, HOUR_MS) / (2 * precisionMs));
   return Math.min(2 * pairs, ROLL_SLOTS) * precisionMs;

@@ -1,6 +1,6 @@
 /**
- * Delivers slot after slot, each message as soon as it is due. Records its progress, so that it can
- * continue there after a failure.
+ * Delivers the slots in order, each message as soon as it is due. Records its progress, so that
+ * delivery can resume after a failure.
  */
 
 import { assert, type Clock } from '../../runtime/mod.ts';
@@ -30,7 +30,7 @@ export interface SlotDeliveryParts {
   readonly isInterrupted: () => boolean;
 }
 
-/** About a millisecond of work, so that other requests hardly wait. */
+/** Limits for one step: about a millisecond of work, so that other requests hardly wait. */
 const UNITS_AT_ONCE = 2048;
 const SLOTS_AT_ONCE = 4096;
 /** Delay before the next attempt if a message cannot be stored. */
@@ -41,10 +41,10 @@ export class SlotDelivery {
   readonly #parts: SlotDeliveryParts;
   readonly slotParts: OpenSlotParts;
   readonly #slot: OpenSlot;
-  /** The log up to here must be on the wheel before more is delivered. */
+  /** The timed messages before this log offset must be on the wheel before delivery continues. */
   #neededEnd: number | undefined;
   #mustCatchUp = true;
-  /** When all due messages had last been delivered. */
+  /** The last time at which all due messages had been delivered. */
   #deliveredMs = 0;
   /** End of the last delivered copy in the log. */
   copiedEnd = 0;
@@ -61,7 +61,7 @@ export class SlotDelivery {
     return this.#slot.isFull;
   }
 
-  /** How late messages are delivered. */
+  /** How far delivery is behind schedule. */
   get lateMs(): number {
     const { due, endMs } = this.#slot;
     return this.#isIdle
@@ -69,7 +69,7 @@ export class SlotDelivery {
       : Math.max(0, this.#parts.clock.wallMs() - Math.min(due.firstMs, endMs));
   }
 
-  /** Begins where the progress is. */
+  /** Starts delivery at the recorded progress. */
   begin(): void {
     const { readMs, untilMs } = this.#parts.progress.now;
     this.#slot.open(readMs, untilMs);
@@ -114,7 +114,7 @@ export class SlotDelivery {
     return this.#untilNext(nowMs);
   }
 
-  /** Messages that arrived after their slot was delivered are the first that are due. */
+  /** Records the progress. `queueOffset` stays put while a message that missed its slot still waits. */
   noteProgress(): void {
     const { index, progress, store } = this.#parts;
     if (this.#isRefilling) return;
@@ -126,7 +126,7 @@ export class SlotDelivery {
     progress.settle(store, true);
   }
 
-  /** Called at the end. RocketMQ, which may use the store next, knows only whole slots. */
+  /** Called at shutdown. Records progress in whole slots, as RocketMQ may use the store next. */
   finish(): void {
     const { progress } = this.#parts;
     this.noteProgress();
@@ -135,7 +135,7 @@ export class SlotDelivery {
     progress.move({ ...progress.now, readMs: this.#slot.endMs, untilMs: 0 });
   }
 
-  /** Whether the wheel still gets messages that the progress includes already. */
+  /** Whether the wheel is still being refilled with messages that the progress already covers. */
   get #isRefilling(): boolean {
     const { index, progress } = this.#parts;
     const { lateEnd, queueOffset } = progress.now;
@@ -147,7 +147,7 @@ export class SlotDelivery {
   }
 
   #mayDeliver(isOver: boolean): boolean {
-    // A slot that is full cannot wait for more.
+    // A full slot accepts no more messages, so it must not wait for the wheel to catch up.
     const mustCatchUp = isOver || (this.#mustCatchUp && !this.#slot.isFull);
     if (mustCatchUp && !this.#hasCaughtUp()) return false;
     this.#mustCatchUp = false;
@@ -173,13 +173,13 @@ export class SlotDelivery {
     const { due, endMs, isEmpty, startMs } = this.#slot;
     if (!this.#isIdle) return Math.max(0, (isEmpty ? endMs : due.firstMs) - nowMs);
     if (index.has(store.confirmOffset)) timerCounts.clear();
-    // The progress must pass the last slot with messages, because RocketMQ knows only whole slots.
+    // Wake up when the last used slot ends, and move the progress past it: RocketMQ counts whole slots.
     return wheel.newestMs === startMs ? Math.max(0, endMs - nowMs) : Number.POSITIVE_INFINITY;
   }
 
   /**
-   * Whether everything that was stored before the first call in a row is on the wheel. A recall before
-   * the start of a slot has been acknowledged, so it must be on the wheel before the slot opens.
+   * Whether the wheel has everything that was stored when this wait began. A recall that was
+   * acknowledged before a slot starts must be on the wheel before that slot opens.
    */
   #hasCaughtUp(): boolean {
     const { index, store } = this.#parts;
@@ -189,7 +189,7 @@ export class SlotDelivery {
     return true;
   }
 
-  /** Opens the next slot that has begun and has messages, or the current one. */
+  /** Opens the next slot that has begun and has messages; if there is none, the current slot. */
   #openNext(nowMs: number): void {
     const { precisionMs, wheel } = this.#parts;
     const currentMs = nowMs - (nowMs % precisionMs);

@@ -1,8 +1,9 @@
 /**
- * Bounds the timers that one tenant has in a slot. Slots are delivered in order, so a crowded slot
- * would delay the timers of all tenants. Further messages of that tenant get the next slot with room.
+ * Limits the number of timed messages that one tenant has in a slot. Slots are delivered in order, so a
+ * crowded slot would delay the messages of all tenants. Excess messages go to the next slot with room.
  *
- * Bound: `SLOTS_MAX` counts for a tenant, of which the oldest is dropped. The counts are not stored.
+ * Each tenant has counts for at most `SLOTS_MAX` slots; the oldest is dropped. The counts are not
+ * saved.
  */
 import type { BrokerConfig } from '../config.ts';
 
@@ -17,7 +18,7 @@ export class SlotShares {
   readonly #config: BrokerConfig;
   readonly #tenants: OwnersPort;
   readonly #counts = new Map<string, Map<number, number>>();
-  /** The last message counts once the timer topic has grown: it may have been refused. */
+  /** The last message may be refused, so it is counted only after the timer topic has grown. */
   #lastCounts: Map<number, number> | undefined;
   #lastSlotMs = 0;
   #lastEnd = 0;

@@ -17,11 +17,11 @@ import {
 import { type InternalErrors } from '../../runtime/mod.ts';
 import { rollMsOf } from './rolling.ts';
 
-/** A message that this broker cannot deliver waits for this long each time. */
+/** How long a message is postponed each time that this broker cannot deliver it. */
 export const POSTPONED_MS = 3_600_000;
 
 export interface TimedMessage {
-  /** The start of the slot that the message's time is in. */
+  /** The start of the slot that contains the message's due time. */
   readonly outMs: number;
   readonly dueMs: number;
   /** The start of the slot in which the message was stored. */
@@ -30,7 +30,7 @@ export interface TimedMessage {
   readonly rollMs: number;
   /** Set if this message is a recall: the `recallKey` of the recalled message. */
   readonly recalls: string | undefined;
-  /** Whether this repeats another recall, for a release of RocketMQ that reads only this form. */
+  /** Whether this is the second copy of a recall, in the format that other RocketMQ releases read. */
   readonly isRepeated: boolean;
   readonly topic: string;
   readonly bornMs: number;
@@ -47,7 +47,7 @@ const REQUESTS = [
   { name: PROPERTY.TIMER_DELIVER_MS, unitMs: 1, isDelay: false },
 ] as const;
 
-/** The property that requests a delivery time; a message that has waited already has none. */
+/** Name of the property that requests a delivery time; undefined if the message has already waited. */
 export function timeRequest(properties: PropertyLookup): string | undefined {
   if (properties.has(PROPERTY.TIMER_OUT_MS)) return undefined;
   return REQUESTS.find(({ name }) => properties.has(name))?.name;
@@ -95,7 +95,7 @@ export function readTimed(
   };
 }
 
-/** Like `readTimed`. All replicas read the message, so a bug only lets it wait for a later attempt. */
+/** Like `readTimed`, but a bug only postpones the message, because all replicas would hit the bug. */
 export function readOrPostpone(
   {
     internalErrors,
@@ -137,6 +137,6 @@ export function slotOf({
 }: Pick<TimedMessage, 'outMs' | 'rollMs' | 'storedMs'>): number {
   const beyondMs = outMs - storedMs - rollMs;
   if (beyondMs < 0) return outMs;
-  // The last wait should not be short.
+  // If the last wait would be short, roll after half of the interval instead.
   return storedMs + (beyondMs < rollMs / 3 ? rollMs / 2 : rollMs);
 }

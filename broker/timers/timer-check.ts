@@ -26,43 +26,45 @@ const UNTIL_AT = OURS + 24;
 const OURS_END = OURS + 32;
 const LATE_CRC_AT = OURS_END + 8;
 const USED_BYTES = LATE_CRC_AT + 4;
-/** Size of the checkpoint for slaves: RocketMQ's numbers and three of ours. */
+/** Size of the checkpoint for slaves: RocketMQ's fields and three of Gantry's. */
 const CHECKPOINT_BYTES = JAVA_BYTES + 24;
 /** Stands for "no sum". Real sums have 32 bits. */
 const NO_SUM = 2 ** 40;
 
 /**
- * Messages of the timer topic below `queueOffset` are delivered if their slot is before `readMs`, or
- * if they are in that slot and due until `untilMs`.
+ * A message before `queueOffset` in the timer topic is delivered if its slot is before `readMs`, or if
+ * it is in that slot and due by `untilMs`.
  */
 export interface Delivered {
   readonly readMs: number;
   readonly untilMs: number;
   readonly queueOffset: number;
   /**
-   * A message that arrives after its slot waits in the open slot, and `queueOffset` stays before it.
-   * After a clock was ahead, all messages arrive late, perhaps for days. Late messages below this
-   * offset are delivered if they are due by `untilMs`. All other late messages still wait.
+   * Queue offset below which late messages are delivered if they are due by `untilMs`. All other late
+   * messages still wait. A late message arrives after its slot; it waits in the open slot, and
+   * `queueOffset` stays before it. After a clock was ahead, all messages arrive late, perhaps for days.
    */
   readonly lateEnd: number;
 }
 
 export interface SafelyDelivered extends Delivered {
-  /** End of the log that has all delivered copies. */
+  /** Log offset before which all delivered copies lie. */
   readonly logEnd: number;
 }
 
 export interface SavedTimers extends Delivered {
   /** End of the timer log. */
   readonly logEnd: number;
-  /** How often the file was saved, and when. */
+  /** Number of times that the file was saved, and the time of the last save. */
   readonly counter: number;
   readonly savedMs: number;
-  /** Undefined if RocketMQ wrote the file. Without a sum the wheel does not fit to the timer log. */
+  /**
+   * Undefined if RocketMQ wrote the file. If `sum` is missing, the wheel does not match the timer log.
+   */
   readonly ours: { readonly next: number; readonly sum: number | undefined } | undefined;
 }
 
-/** The progress for a timer topic that ends at `queueEnd`. */
+/** Limits the progress to a timer topic that ends at `queueEnd`. */
 export function limitTo<T extends Delivered>(delivered: T, queueEnd: number): T {
   const { lateEnd, queueOffset } = delivered;
   if (Math.max(lateEnd, queueOffset) <= queueEnd) return delivered;
@@ -73,7 +75,7 @@ export function limitTo<T extends Delivered>(delivered: T, queueEnd: number): T 
   };
 }
 
-/** As RocketMQ stores it and sends it to replicas. */
+/** Encodes the part that RocketMQ stores and sends to replicas. */
 export function encodeJavaPart(
   saved: Omit<SavedTimers, 'ours' | 'untilMs' | 'lateEnd'>,
   into: Buffer,
@@ -83,7 +85,7 @@ export function encodeJavaPart(
   for (const [index, number] of numbers.entries()) writeLong(into, number, 8 * index);
 }
 
-/** Undefined if the bytes are damaged. `JAVA_BYTES` are enough. */
+/** Returns undefined if the bytes are damaged. RocketMQ's part (`JAVA_BYTES`) alone is enough. */
 export function decode(part: Buffer): SavedTimers | undefined {
   if (part.length < JAVA_BYTES) return undefined;
   const bytes = Buffer.alloc(Math.max(part.length, USED_BYTES));
@@ -111,7 +113,7 @@ export function decode(part: Buffer): SavedTimers | undefined {
   return isPossible && (saved.readMs > 0 || hasOurs) ? { ...saved, ours: undefined } : undefined;
 }
 
-/** For slaves: RocketMQ's numbers, and the log offset that they must reach first. */
+/** Encodes the checkpoint for slaves: RocketMQ's fields, and the log offset that slaves need first. */
 export function encodeCheckpoint(
   progress: SafelyDelivered,
   files: Pick<SavedTimers, 'counter' | 'logEnd' | 'savedMs'>,
@@ -124,7 +126,7 @@ export function encodeCheckpoint(
   return bytes;
 }
 
-/** RocketMQ does not say which log belongs to its checkpoint: then it is `logEnd`. */
+/** A checkpoint from RocketMQ names no log offset, so `logEnd` is used for it. */
 export function decodeCheckpoint(bytes: Buffer, logEnd: number): SafelyDelivered | undefined {
   const theirs = decode(bytes);
   const ours = (at: number, fallback = 0): number =>
@@ -153,12 +155,12 @@ export class TimerCheck {
     // A damaged `lateEnd` is read as 0.
     if (saved.counter === copy.counter && saved.ours && saved.lateEnd < copy.lateEnd) return copy;
     if (saved.ours !== undefined) return saved;
-    // RocketMQ changes several numbers together, damage rarely more than one.
+    // If several fields differ from the copy, RocketMQ wrote them. Damage rarely changes more than one.
     const names = ['readMs', 'logEnd', 'queueOffset', 'savedMs', 'counter'] as const;
     return names.filter((name) => saved[name] !== copy[name]).length > 1 ? saved : copy;
   }
 
-  /** Whether something was saved once, even if it is damaged. */
+  /** Whether a file exists, even if it is damaged. */
   get exists(): boolean {
     return this.#paths.some((path) => this.#disk.exists(path));
   }

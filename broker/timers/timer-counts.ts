@@ -1,7 +1,7 @@
 /**
- * How many messages wait for a time, by topic: `config/timermetrics`, in RocketMQ's format.
+ * The number of waiting timed messages per topic, saved in `config/timermetrics` in RocketMQ's format.
  *
- * After a crash the numbers can be a little wrong. They are right again when no message waits.
+ * After a crash the numbers can be slightly wrong. They are corrected when no message is waiting.
  */
 import type { DataVersion, TimerMetrics } from '../../protocol/bodies/mod.ts';
 import { javaHash } from '../../protocol/mod.ts';
@@ -17,7 +17,7 @@ export interface TimerCount {
   timeStamp: number;
   /** Whether `waiting` has changed since that update. */
   isChanged: boolean;
-  /** Since the start of the broker. */
+  /** Totals since the broker started. */
   arrived: number;
   delivered: number;
 }
@@ -25,7 +25,7 @@ export interface TimerCount {
 export class TimerCounts {
   readonly #wallMs: () => number;
   readonly #topics = new Map<string, TimerCount>();
-  /** The timer log has hashes of names. */
+  /** The counts by hash of the topic name, because the timer log has only these hashes. */
   readonly #byHash = new Map<number, TimerCount>();
   #version: DataVersion = noVersion;
   isUnsaved = false;
@@ -38,7 +38,6 @@ export class TimerCounts {
     return this.#topics;
   }
 
-  /** How many messages wait in all. */
   get waiting(): number {
     let sum = 0;
     for (const { waiting } of this.#topics.values()) sum += Math.max(0, waiting);
@@ -61,13 +60,13 @@ export class TimerCounts {
     this.#change(count, -1);
   }
 
-  /** The arrival of a message was undone: the message will arrive again. */
+  /** Undoes the arrival of a message, which will arrive again. */
   rollBack(topicHash: number, change: number): void {
     const count = this.#byHash.get(topicHash);
     if (count !== undefined) this.#change(count, -change);
   }
 
-  /** No message waits. */
+  /** Resets all waiting counts. Call this when no message is waiting. */
   clear(): void {
     for (const count of this.#topics.values()) {
       if (count.waiting !== 0) this.#change(count, -count.waiting);

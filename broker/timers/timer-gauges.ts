@@ -3,7 +3,7 @@ import type { BrokerMeter } from '../metrics.ts';
 import { STORAGE, type TimerCounts } from './timer-counts.ts';
 import type { Timers } from './timers.ts';
 
-/** Seconds from now. Each row of the snapshot counts what is due between the last bound and its own. */
+/** Histogram bounds in seconds from now. Each bucket counts what is due after the previous bound. */
 const BOUNDS_SECONDS = [5, 60, 300, 900, 3600, 14_400, 28_800, 86_400];
 
 export function observeTimers(metrics: BrokerMeter, timers: Timers, counts: TimerCounts): void {

@@ -1,4 +1,4 @@
-/** What replicas ask about timers. */
+/** Answers the requests of replicas about timers. */
 import { timerMetrics } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';

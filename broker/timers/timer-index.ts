@@ -1,9 +1,9 @@
 /**
- * Timer wheel and timer log together: where each message of the timer topic waits. Both are derived
- * from that topic, in its order, by masters and slaves alike.
+ * The timer wheel and the timer log together record where each message of the timer topic waits.
+ * Masters and slaves both build them by reading that topic in order.
  *
- * Invariant: every message below `next` is in a slot, unless it was delivered before `add` saw it.
- * If the files are damaged, they are made anew from the topic.
+ * Invariant: every message below `next` is in a slot, unless it was delivered before `add` saw it. If
+ * the files are damaged, they are rebuilt from the topic.
  */
 
 import { type DecodedRecord, javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
@@ -25,9 +25,8 @@ export interface TimerIndexParts {
   readonly timerLog: TimerLog;
   readonly precisionMs: number;
   readonly timerCounts: TimerCounts;
-  /** What is delivered already. */
   readonly delivered: () => Delivered;
-  /** Whether the files are being saved: units can be replaced only afterwards. */
+  /** Whether the files are being saved. Units must not be replaced during a save. */
   readonly isSaving: () => boolean;
   /** Called before units from `logEnd` on are replaced. */
   readonly forgetFrom: (logEnd: number, next: number) => void;
@@ -47,13 +46,13 @@ interface Ends {
 }
 
 const REMOVED_AT_ONCE = 1024;
-/** Parts of the timer log that are searched for the oldest message at a time. */
+/** Number of timer log parts that one call searches for the oldest message. */
 const SEARCHED_AT_ONCE = 8;
 
 export class TimerIndex {
   readonly #parts: TimerIndexParts;
   readonly #reader: MessageReader;
-  /** Messages that were beyond these ends are lost; their units are still there. */
+  /** Where the log and the topic ended after a loss. The lost messages' units must still be removed. */
   #lostFrom: Ends | undefined;
   /** Offset in the timer topic of the next message to put on the wheel. */
   next = 0;
@@ -77,7 +76,7 @@ export class TimerIndex {
     return this.#parts.store.topic(TIMER_TOPIC).queue(0);
   }
 
-  /** What a read has found to be damaged. Call `startAnew` then. */
+  /** Describes damage that a read has found. If there is damage, call `startAnew`. */
   get damage(): string | undefined {
     if (this.#parts.wheel.isDamaged) return 'the timer wheel is damaged';
     return this.#parts.timerLog.isDamaged ? 'the timer log is damaged' : undefined;
@@ -89,7 +88,7 @@ export class TimerIndex {
     return this.next >= queue.maxOffset || queue.logOffsetOf(this.next) >= logOffset;
   }
 
-  /** Log offset of the oldest waiting message, or of an older message until the search has ended. */
+  /** Log offset of the oldest waiting message. While the search for it runs, an earlier offset. */
   neededFrom(): number {
     const { delivered, precisionMs, timerLog } = this.#parts;
     const { readMs, untilMs } = delivered();
@@ -117,7 +116,7 @@ export class TimerIndex {
     };
   }
 
-  /** Opens the files, some of the work at a time. */
+  /** Opens the files, and yields between slices of the work. */
   *open(saved: SavedTimers | undefined): Generator<void> {
     const { log, timerLog, wheel } = this.#parts;
     const { ours, logEnd = 0 } = saved ?? {};
@@ -141,7 +140,7 @@ export class TimerIndex {
     yield* this.#replay(logEnd);
   }
 
-  /** Forgets everything: `follow` then reads the whole topic again. `reason`: what is damaged. */
+  /** Clears the index, so that `follow` reads the whole topic again. `reason` names the damage. */
   *startAnew(reason?: string): Generator<void> {
     const { forgetFrom, isSaving, log, timerCounts, timerLog, wheel } = this.#parts;
     if (reason !== undefined) log.warn('Rebuilding the timers from the log', { reason });
@@ -168,7 +167,7 @@ export class TimerIndex {
     const first = Math.max(queueOffset, queue.minOffset);
     if (first >= this.next) return;
     const logOffset = queue.logOffsetOf(first);
-    // Without a log offset all units go, so all messages must be read again.
+    // If the log offset is unknown, all units are removed, so all messages must be read again.
     this.next = logOffset < 0 ? 0 : first;
     yield* this.#removeFrom(logOffset);
   }
@@ -206,7 +205,8 @@ export class TimerIndex {
     this.next = Math.max(this.next, queue.minOffset);
     for (let left = count; left > 0 && this.next < queue.maxOffset; left--) {
       const record = this.#reader.at(queue, this.next);
-      // Otherwise the entry stands for a message that was lost with a part of the log.
+      // Stop at damage. An intact entry without a record stands for a message lost with part of the
+      // log.
       if (record === undefined && !store.isIntact(queue, this.next)) return false;
       if (record !== undefined && !this.#follow(record, arrived)) return false;
       this.next++;
@@ -229,7 +229,7 @@ export class TimerIndex {
     return true;
   }
 
-  /** False if the message's slot may still have messages from the former turn of the wheel. */
+  /** False if the message's slot may still hold messages from the wheel's previous rotation. */
   #hasSlot(timed: TimedMessage): boolean {
     const { delivered, wheel } = this.#parts;
     return slotOf(timed) - delivered().readMs < wheel.spanMs;
@@ -286,7 +286,7 @@ export class TimerIndex {
     else timerLog.cut(done);
   }
 
-  /** If RocketMQ wrote the files, their last unit says where to continue. */
+  /** Finds `next` from the last unit. This is needed if RocketMQ wrote the files. */
   #readNext(fallback: number): void {
     const { timerLog } = this.#parts;
     const last: Unit | undefined = timerLog.read(timerLog.before(timerLog.end));

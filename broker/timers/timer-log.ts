@@ -19,7 +19,7 @@ import { hasSum, TimerSums, UNIT_BYTES } from './timer-sums.ts';
 
 const BLANK_BYTES = 16;
 const BLANK_MAGIC = 0xcbd4_3194 | 0;
-/** Units that are kept in memory. */
+/** Maximum number of unwritten units in memory. */
 const STAGED_MAX = 1024;
 const READ_UNITS = 4096;
 const WINDOW_UNITS = 64;
@@ -53,7 +53,7 @@ export class TimerLog {
   /** Positions of the files, ascending. */
   #starts: number[] = [];
   readonly #staged = Buffer.alloc(STAGED_MAX * UNIT_BYTES);
-  /** The last unit read from a file, and the units before it: slots are read from the newest unit on. */
+  /** Caches the last unit read and the units before it, because slots are read from newest to oldest. */
   readonly #window = Buffer.alloc(WINDOW_UNITS * UNIT_BYTES);
   #windowSums: Buffer = Buffer.alloc(0);
   #windowStart = 0;
@@ -119,7 +119,7 @@ export class TimerLog {
       const fileStart = this.#startOf(position);
       const start = Math.max(fileStart, end - this.#window.length);
       const into = this.#window.subarray(0, end - start);
-      // The window stays empty if the read fails.
+      // Empty the window first, so that it stays empty if the read fails.
       this.#windowStart = this.#windowEnd = start;
       this.#windowSums = this.#sums.read(fileStart, start - fileStart, into.length);
       this.#windowEnd += this.#file(fileStart).read(into, start - fileStart);
@@ -128,10 +128,7 @@ export class TimerLog {
     return this.#check(position, this.#window, position - this.#windowStart, this.#windowSums);
   }
 
-  /**
-   * Reads written units from `first` up to `end`, several at a time. Ends before something that is no
-   * unit.
-   */
+  /** Reads written units from `first` up to `end`, several at a time. Stops at an invalid unit. */
   *parts(
     end: number,
     first: number = this.start,
@@ -159,7 +156,7 @@ export class TimerLog {
     }
   }
 
-  /** The unit before `position`. */
+  /** The position of the unit before `position`. */
   before(position: number): number {
     if (position <= this.start) return -1;
     if (position % this.#fileBytes !== 0) return position - UNIT_BYTES;
@@ -187,7 +184,6 @@ export class TimerLog {
     this.#end = this.#writtenEnd = end;
   }
 
-  /** Removes everything. */
   clear(): void {
     this.#windowEnd = 0;
     for (const start of this.#starts) this.#remove(start);
@@ -197,7 +193,7 @@ export class TimerLog {
     this.isDamaged = false;
   }
 
-  /** For units that RocketMQ may have replaced. */
+  /** Drops all checksums. Call this if RocketMQ may have replaced units. */
   forgetSums(): void {
     this.#sums.keepOnly([]);
   }
@@ -216,7 +212,7 @@ export class TimerLog {
     }
   }
 
-  /** Writes what is staged. Throws `DiskError`; nothing is lost then. */
+  /** Writes the staged units. If it throws `DiskError`, no unit is lost. */
   flush(): void {
     if (this.#end === this.#writtenEnd) return;
     const start = this.#startOf(this.#writtenEnd);

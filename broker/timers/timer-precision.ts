@@ -17,7 +17,7 @@ export class TimerPrecision {
   readonly #wantedMs: number;
   /** Undefined if RocketMQ or Gantry 0.1 made the timer files, or if `gantry-timers` is damaged. */
   #savedMs: number | undefined;
-  /** Whether the files must be made anew. */
+  /** Whether the precision has changed, so that the timer files must be rebuilt. */
   hasChanged = false;
 
   constructor(disk: Disk, folder: string, wantedMs: number) {
@@ -29,14 +29,14 @@ export class TimerPrecision {
   }
 
   /**
-   * The saved progress, for the wanted precision. `queueEnd` is the end of the timer topic. Throws a
-   * `StoreError` if the precision has changed and messages wait.
+   * Adapts the saved progress to the configured precision. `queueEnd` is the end of the timer topic.
+   * Throws a `StoreError` if the precision has changed and messages are waiting.
    */
   fit(saved: SavedTimers, timerLog: TimerLog, queueEnd: number): SavedTimers {
     const [savedMs, wantedMs] = [this.#savedMs, this.#wantedMs];
     this.hasChanged = (savedMs ?? wantedMs) !== wantedMs || saved.readMs % wantedMs !== 0;
     if (savedMs !== undefined && !this.hasChanged) return saved;
-    // Without its checksum, the wheel is filled again from the timer log.
+    // Drop the wheel's checksum, so that the wheel is rebuilt from the timer log.
     const ours = saved.ours && { ...saved.ours, sum: undefined };
     if (!this.hasChanged) return { ...saved, ours };
     const isWaiting = hasAny(timerLog.parts(Number.POSITIVE_INFINITY), (part) =>
@@ -52,7 +52,7 @@ export class TimerPrecision {
     return { ...saved, ours, readMs: Math.ceil(saved.readMs / wantedMs) * wantedMs, untilMs: 0 };
   }
 
-  /** Call it when the files fit the wanted precision. Throws `DiskError`. */
+  /** Saves the precision. Call this once the timer files use it. Throws `DiskError`. */
   save(): void {
     if (this.#savedMs === this.#wantedMs) return;
     const content = { precisionMs: this.#wantedMs, again: this.#wantedMs };

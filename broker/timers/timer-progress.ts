@@ -13,7 +13,7 @@ export interface SafeEnds {
 
 export class TimerProgress {
   #now: SafelyDelivered;
-  /** Becomes `settled` when the log is safe up to its end. */
+  /** The progress that becomes `settled` when the log is safe up to its `logEnd`. */
   #settling: SafelyDelivered | undefined;
   #settled: SafelyDelivered;
   /** On a slave: the master's newest progress, while an earlier progress is settling. */
@@ -32,12 +32,12 @@ export class TimerProgress {
     return this.#settled;
   }
 
-  /** What the master has delivered, while this log is not safe up to there. */
+  /** The master's progress, while this broker's log is not yet safe up to that point. */
   get adopted(): SafelyDelivered | undefined {
     return this.#adopted;
   }
 
-  /** Whether `now` is certain. */
+  /** Whether the current progress is settled. */
   get isSettled(): boolean {
     return this.#now === this.#settled && this.#settling === undefined;
   }
@@ -46,7 +46,9 @@ export class TimerProgress {
     this.#now = delivered;
   }
 
-  /** This broker delivers no more. If it is elected again with the same log, it goes on from here. */
+  /**
+   * Called when this broker stops delivering. If it is re-elected with the same log, it resumes here.
+   */
   stop(): void {
     if (this.#now === this.#settled) return;
     this.#settling = this.#now;
@@ -54,14 +56,16 @@ export class TimerProgress {
   }
 
   /**
-   * Takes over what the master has delivered, as soon as this log has it too. Until then nothing
-   * changes, because the master may be gone by then.
+   * Notes the master's progress. It takes effect only when this log has the delivered copies, because
+   * the master may fail before they arrive.
    */
   adopt(delivered: SafelyDelivered): void {
     this.#adopted = delivered;
   }
 
-  /** The log ends at `logEnd`, and will not get the rest of the former master's log. */
+  /**
+   * Drops adopted progress beyond `logEnd`, because the rest of the former master's log will not come.
+   */
   forgetAdopted(logEnd: number): void {
     if ((this.#adopted?.logEnd ?? 0) > logEnd) this.#adopted = undefined;
     if ((this.#settling?.logEnd ?? 0) > logEnd) this.#settling = undefined;
@@ -79,13 +83,13 @@ export class TimerProgress {
     return true;
   }
 
-  /** Returns to the settled progress. What was adopted still counts when the log is safe. */
+  /** Returns to the settled progress. Adopted progress still takes effect when the log is safe. */
   goBack(): void {
     this.#now = this.#settled;
     this.#settling = undefined;
   }
 
-  /** `isMaster`: this broker delivers. A slave knows only the settled progress. */
+  /** Settles the progress that has become safe. On a slave, only settled progress counts. */
   settle({ confirmOffset, flushedEnd }: SafeEnds, isMaster: boolean): void {
     const safeEnd = Math.min(confirmOffset, flushedEnd);
     const newest = isMaster ? this.#now : this.#adopted;

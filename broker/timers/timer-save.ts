@@ -1,7 +1,7 @@
 /**
- * Makes the timer files durable in rounds: first the timer log, then the wheel as it was at the
- * beginning of the round, and then `timercheck`, which names both. So after a crash the files are as
- * they were at the end of some round, and the topic has the rest.
+ * Makes the timer files durable in rounds. A round saves the timer log, then the wheel as it was when
+ * the round began, and then `timercheck`, which refers to both. So after a crash the files are as they
+ * were at the end of some round, and the timer topic has the rest.
  */
 import {
   type Clock,
@@ -27,11 +27,11 @@ export interface TimerSaveParts {
   readonly intervalMs: () => number;
   /** Whether RocketMQ would deliver a message again if it started from this progress. */
   readonly isBehind: (saved: SafelyDelivered) => boolean;
-  /** Offset in the timer topic of the next message for the wheel; undefined: nothing can be saved now. */
+  /** Offset in the timer topic of the next message for the wheel; undefined if saving must wait. */
   readonly next: () => number | undefined;
 }
 
-/** Parts of the wheel, 4 KiB each, that are written in one turn of the event loop. */
+/** Number of wheel pages (4 KiB each) that are written in one turn. */
 const PAGES_AT_ONCE = 64;
 
 export class TimerSave {
@@ -52,7 +52,7 @@ export class TimerSave {
     return this.#isSaving;
   }
 
-  /** How often the progress was saved. */
+  /** Number of times that the progress was saved. */
   get counter(): number {
     return this.#counter;
   }
@@ -68,8 +68,8 @@ export class TimerSave {
   }
 
   /**
-   * Called before units from `logEnd` on are replaced: what is on disk would no longer fit together.
-   * Must not be called while `isSaving`.
+   * Call this before units from `logEnd` on are replaced, so that the files on disk stay consistent. It
+   * must not be called while `isSaving`.
    */
   forgetFrom(logEnd: number, next: number): void {
     if (this.#parts.check.exists) this.#writeNow(this.#saved({ next, sum: undefined }, logEnd));
@@ -82,7 +82,8 @@ export class TimerSave {
     try {
       const saved = check.load();
       if (saved === undefined) return;
-      // Without our part, the timer log is emptied and the whole topic is read again.
+      // If Gantry's part of the file is missing, empty the timer log, so that the whole topic is read
+      // again.
       this.#writeNow({
         ...limitTo(saved, queueEnd),
         logEnd: saved.ours ? saved.logEnd : 0,

@@ -25,7 +25,7 @@ export class TimerSums {
     this.#remover = remover;
   }
 
-  /** Throws `DiskError`, and can then be repeated. */
+  /** Writes the checksums of `units`. After a `DiskError`, the call can be repeated. */
   write(units: Buffer, start: number, at: number): void {
     const sums = Buffer.allocUnsafe(placeOf(units.length));
     for (let unit = 0; unit < units.length; unit += UNIT_BYTES) {
@@ -34,7 +34,7 @@ export class TimerSums {
     (this.#find(start) ?? this.#create(start)).write(sums, placeOf(at));
   }
 
-  /** The checksums of `bytes` of units, for `hasSum`. */
+  /** Reads the checksums for a range of units that is `bytes` long. Pass the result to `hasSum`. */
   read(start: number, at: number, bytes: number): Buffer {
     const sums = Buffer.alloc(placeOf(bytes));
     this.#find(start)?.read(sums, placeOf(at));
@@ -87,7 +87,7 @@ export class TimerSums {
   }
 }
 
-/** False if the unit at `at` of `units` has changed. */
+/** Whether the unit at `at` matches its checksum, or has no checksum. */
 export function hasSum(units: Buffer, at: number, sums: Buffer): boolean {
   const sum = readInt(sums, placeOf(at));
   return sum === 0 || sum === hashWords(units, at, UNIT_BYTES);

@@ -13,7 +13,6 @@ import { setRollTime } from './rolling.ts';
 import { type OwnersPort, SlotShares } from './slot-shares.ts';
 import { outOf, requestedMs, timeRequest } from './timed-message.ts';
 
-/** Where a message waits. */
 export interface TimedDestination extends Destination {
   /** The start of the message's slot. The message can be recalled until then. */
   readonly outMs: number;
@@ -43,7 +42,7 @@ export class TimerTopic {
     this.#shares = new SlotShares(parts.config, parts.tenants, queueEnd);
   }
 
-  /** Throws if the message requests a time that it cannot have. */
+  /** Throws if the message requests a delivery time that is not allowed. */
   require(properties: PropertyLookup): void {
     const request = timeRequest(properties);
     if (request === undefined) return;
@@ -79,7 +78,10 @@ export class TimerTopic {
     return this.route(target, properties.set(PROPERTY.TIMER_DELAY_MS, String(delayMs)));
   }
 
-  /** Undefined if the message need not wait; otherwise changes `properties`. Call `require` first. */
+  /**
+   * Routes a timed message and updates `properties`; undefined if it need not wait. Call `require`
+   * first.
+   */
   route({ topic, queueId }: Target, properties: PropertyList): TimedDestination | undefined {
     if (timeRequest(properties) === undefined) return undefined;
     const { clock, config, topics } = this.#parts;

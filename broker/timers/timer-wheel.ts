@@ -1,15 +1,16 @@
 /**
- * `timerwheel`: for each slot of two weeks, the timer log's units of the messages in it.
+ * The file `timerwheel` has a slot for each time step of two weeks. A slot points to the timer log's
+ * units of its messages:
  *
  *     i64 start of the slot, divided by its length | i64 first unit | i64 last unit
- *     i32 messages, less those that are taken back | i32 kept as it is
+ *     i32 number of messages, minus the recalled ones | i32 kept as it is
  *
- * A slot with another start than the expected one is from a former turn of the wheel, and empty.
- * Parts of the file are in memory while they are used. Changes are written in rounds: the file has
- * the state at the beginning of a round when the round ends.
+ * A slot with an unexpected start is left from an earlier rotation of the wheel, and counts as empty.
+ * Pages of the file are in memory while they are used. Changes are written in rounds: when a round
+ * ends, the file has the state from the beginning of that round.
  *
- * The file has no checksum of its own. `sum` is a checksum of all slots, saved with the progress.
- * A start compares it, and keeps the sum of each page for the later reads.
+ * The file contains no checksum. `sum` is a checksum of all slots, and is saved with the progress. The
+ * broker checks `sum` when it starts, and keeps a checksum of each page for later reads.
  */
 import { readLong, writeLong } from '../../protocol/mod.ts';
 import type { Disk, OpenFile } from '../../runtime/mod.ts';
@@ -22,7 +23,7 @@ const LAST_AT = 16;
 const COUNT_AT = 24;
 const PAGE_BYTES = 4096;
 const READ_BYTES = 256 * PAGE_BYTES;
-/** More pages than this stay in memory only until they are written: 4 MiB. */
+/** Number of cached pages (4 MiB). Further pages stay in memory only until they are written. */
 const PAGES_KEPT = 1024;
 const NO_PAGE = Buffer.alloc(PAGE_BYTES);
 const NONE = -1;
@@ -36,14 +37,14 @@ export class TimerWheel {
   #file: OpenFile | undefined;
   readonly #pages = new Map<number, Buffer>();
   #changed = new Set<number>();
-  /** What the running round still has to write. Such a page is copied before it changes. */
+  /** The pages that the running round must still write. Each is copied before it is changed. */
   readonly #taken = new Map<number, Buffer>();
   #sum = 0;
   /** The sums of the pages in the file; undefined until the file is loaded or cleared. */
   #pageSums: Int32Array | undefined;
-  /** Whether a read has found a changed page since the last `clear`. */
+  /** Whether a read has found a page with a wrong checksum since the last `clear`. */
   isDamaged = false;
-  /** No message is in a slot after this one. */
+  /** The start of the latest slot that may have messages. */
   newestMs = 0;
 
   constructor(disk: Disk, path: string, precisionMs: number) {
@@ -53,7 +54,7 @@ export class TimerWheel {
     if (disk.exists(path)) this.#file = disk.open(path, 'existing');
   }
 
-  /** How far ahead a slot may be. */
+  /** How far in the future a slot may be. */
   get spanMs(): number {
     return (SLOTS - 60) * this.#precisionMs;
   }
@@ -62,7 +63,7 @@ export class TimerWheel {
     return this.#sum;
   }
 
-  /** The last unit of a slot; -1 if it has none. No slot of a damaged wheel is empty or readable. */
+  /** Position of a slot's last unit; -1 if it is empty. An invalid position if the wheel is damaged. */
   lastOf(slotMs: number): number {
     const at = this.#find(slotMs);
     if (this.isDamaged) return NOWHERE;
@@ -117,7 +118,7 @@ export class TimerWheel {
     this.#sum = (this.#sum + hash(page, at)) | 0;
   }
 
-  /** Reads the whole file, a part at a time. Then `sum` and `newestMs` are those of the file. */
+  /** Reads the whole file in slices, and computes `sum` and `newestMs` from it. */
   *load(): Generator<void> {
     this.#sum = 0;
     this.newestMs = 0;
@@ -141,7 +142,6 @@ export class TimerWheel {
     this.#pageSums = sums;
   }
 
-  /** Makes all slots empty. */
   clear(): void {
     this.#pages.clear();
     this.#changed.clear();
@@ -156,30 +156,30 @@ export class TimerWheel {
   }
 
   /**
-   * With `timerWheelSnapshotFlush`, RocketMQ keeps its wheel in files such as `timerwheel.156`, and
-   * starts from the newest file. These files would not fit the timer log when RocketMQ gets the store
-   * back.
+   * Removes RocketMQ's wheel snapshots, such as `timerwheel.156`, which it writes if
+   * `timerWheelSnapshotFlush` is on. RocketMQ starts from the newest snapshot, which would not match
+   * the timer log when RocketMQ gets the store back.
    */
   #removeSnapshots(): void {
     const folder = this.#path.slice(0, this.#path.lastIndexOf('/'));
     for (const { name } of this.#disk.list(folder)) {
       if (!/^timerwheel\.\d+$/.test(name)) continue;
-      // The name is gone at once. The file only takes space, so a failed removal does no harm.
+      // Rename first, which takes effect at once. If the removal then fails, the file only wastes
+      // space.
       const path = `${folder}/${name}`;
       this.#disk.rename(path, `${path}.old`);
       this.#disk.remove(`${path}.old`).catch(() => undefined);
     }
   }
 
-  /** Begins a round. */
   beginRound(): void {
     for (const page of this.#changed) this.#taken.set(page, this.#pages.get(page) ?? NO_PAGE);
     this.#changed = new Set();
   }
 
   /**
-   * Writes at most `pagesMax` of the round; returns true when none is left. Throws `DiskError` if
-   * there is no space: call it again.
+   * Writes up to `pagesMax` pages of the round, and returns true when none is left. Throws `DiskError`
+   * if there is no space; the call can then be repeated.
    */
   writeSome(pagesMax: number): boolean {
     const file = (this.#file ??= this.#create());
@@ -196,7 +196,7 @@ export class TimerWheel {
     return true;
   }
 
-  /** To sync at the end of a round. */
+  /** The file that must be synced at the end of a round. */
   get file(): OpenFile | undefined {
     return this.#file;
   }
@@ -227,7 +227,7 @@ export class TimerWheel {
   }
 
   #indexOf(slotMs: number): number {
-    // An integer, so that the callers' remainders are fast.
+    // `| 0` makes the result an integer, so that the callers' modulo operations are fast.
     return ((slotMs / this.#precisionMs) % SLOTS) | 0;
   }
 

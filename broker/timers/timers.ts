@@ -1,12 +1,12 @@
 /**
- * Messages with a delivery time. They wait in the timer topic; each is put on the timer wheel when it
+ * Messages with a delivery time. They wait in the timer topic. Each is put on the timer wheel when it
  * is stored, and delivered when its slot is open and its time has come.
  *
- * Everything happens in small steps, so that other messages never wait long. Without such messages
- * there are neither steps nor files.
+ * All work is done in small steps, so that other messages never wait long. As long as there are no
+ * timed messages, no work is done and no files exist.
  *
- * A slave follows the topic too, and learns from its master what is delivered. So it can go on at
- * once when it is the master itself.
+ * A slave reads the timer topic too, and learns from its master what is delivered. So it can continue
+ * at once when it becomes master.
  */
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import { javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
@@ -49,17 +49,16 @@ export interface TimerFacts {
   /** Messages of the timer topic that are not on the wheel yet, and the age of the oldest. */
   readonly notOnWheel: number;
   readonly notOnWheelMs: number;
-  /** How late delivery is. */
   readonly lateMs: number;
 }
 
-/** The messages whose delivery is not certain yet. */
+/** The messages whose delivery is not settled yet. */
 export interface WaitingMessages {
   /** Log offsets of the messages for `topic` that are on the wheel, in parts. */
   onWheel(topic: string): Iterable<readonly number[]>;
   /** All messages from this offset of the timer topic on are waiting. */
   readonly queueOffset: number;
-  /** Other messages are delivered if they were due before this time. */
+  /** Messages before `queueOffset` are delivered if they were due before this time. */
   readonly deliveredMs: number;
 }
 
@@ -92,7 +91,7 @@ export class Timers {
   /** Work that comes before everything else, such as opening the files. */
   #preparation: Generator<void> | undefined;
   #isOpen = false;
-  /** Without the master's progress, a slave would mistake all delivered messages for late messages. */
+  /** A slave needs its master's progress first, or it would treat all delivered messages as late. */
   #knowsProgress: boolean;
   #isMaster = false;
   #isClosed = false;
@@ -102,7 +101,7 @@ export class Timers {
   #isSoon = false;
   #cleanedMs = 0;
   #hasFailed = false;
-  /** Called in each turn that delivers messages, when `newest` includes them. */
+  /** Called in each turn that delivers messages, after `newest` has been updated. */
   onDelivered: () => void = () => undefined;
 
   constructor(parts: TimersParts) {
@@ -212,7 +211,7 @@ export class Timers {
     if (from < Math.max(this.#delivery.copiedEnd, this.#index.lastOffset + 1)) this.#prepare();
   }
 
-  /** Log offset of the oldest message that waits, on slaves too; or infinite. */
+  /** Log offset of the oldest waiting message; infinite if there is none. Works on slaves too. */
   neededFrom(): number {
     if (!this.#isOpen) return this.#isUsed ? this.#parts.store.minOffset : Number.POSITIVE_INFINITY;
     const logOffset = this.#index.neededFrom();
@@ -220,14 +219,13 @@ export class Timers {
     return logOffset;
   }
 
-  /** For slaves. */
+  /** Encodes the progress for slaves. */
   checkpoint(progress: SafelyDelivered = this.#settled): Buffer {
     const { clock } = this.#parts.runtime;
     const times = { counter: this.#save.counter, savedMs: clock.wallMs() };
     return encodeCheckpoint(progress, { ...times, logEnd: this.#timerLog.end });
   }
 
-  /** The current state, for metrics. */
   facts(): TimerFacts {
     const { clock } = this.#parts.runtime;
     const { next, queue } = this.#index;
@@ -240,7 +238,7 @@ export class Timers {
     };
   }
 
-  /** How many messages are due within each number of seconds, but not within the previous number. */
+  /** For each bound in `seconds`: the number of messages due between the previous bound and it. */
   waitingWithin(seconds: readonly number[]): number[] {
     const nowMs = this.#slotAt(this.#parts.runtime.clock.wallMs());
     const endOf = (bound = 0): number => this.#slotAt(nowMs + bound * 1000);
@@ -276,7 +274,7 @@ export class Timers {
   adopt(checkpoint: Buffer): void {
     const theirs = decodeCheckpoint(checkpoint, this.#parts.store.writtenEnd);
     if (theirs === undefined || this.#isMaster) return;
-    // RocketMQ's master may have another precision. Then one slot may be delivered again.
+    // A RocketMQ master may have another precision. Then one slot may be delivered again.
     const readMs = this.#slotAt(theirs.readMs);
     const untilMs = readMs < theirs.readMs ? 0 : theirs.untilMs;
     this.#progress.adopt({ ...theirs, readMs, untilMs });
@@ -294,7 +292,7 @@ export class Timers {
     else if (this.#isUsed && !this.#isPreparing) this.#prepare();
   }
 
-  /** On a slave: up to when the master has delivered. Undefined until the wheel has all messages. */
+  /** On a slave: the time up to which the master has delivered. Undefined while the wheel is behind. */
   get deliveredMs(): number | undefined {
     const { adopted, now } = this.#progress;
     const hasAll = this.#isOpen && this.#index.next >= this.#index.queue.maxOffset;
@@ -312,7 +310,7 @@ export class Timers {
     );
   }
 
-  /** The progress that is true at the present end of the log. */
+  /** The progress that corresponds to the current end of the log. */
   get newest(): SafelyDelivered {
     return this.#progress.adopted ?? this.#progress.now;
   }
@@ -364,7 +362,7 @@ export class Timers {
     return this.#preparation !== undefined;
   }
 
-  /** The progress never names more messages than the timer topic has, in memory or on disk. */
+  /** Limits the progress, in memory and on disk, to the messages that the timer topic still has. */
   #forgetLostMessages(): void {
     const { nextOffset } = this.#index.queue;
     if (!this.#progress.forgetMessagesFrom(nextOffset)) return;
@@ -417,13 +415,13 @@ export class Timers {
     this.#damage = undefined;
     this.#precision.save();
     yield* this.#index.removeLost();
-    // What is not certain is done again.
+    // Go back to the settled progress, and repeat the deliveries after it.
     this.#progress.goBack();
     yield* this.#index.rollBack(this.#progress.now.queueOffset);
     this.#delivery.begin();
   }
 
-  /** Returns after how many milliseconds to go on. */
+  /** Does one step of work, and returns the delay until the next step. */
   #attempt(): number {
     const { log } = this.#parts.runtime;
     try {

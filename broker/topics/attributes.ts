@@ -22,7 +22,7 @@ const oneOf = (...choices: string[]): Omit<Attribute, 'isFixed'> => ({
 /** Not in RocketMQ: whether messages that clients send again are stored once. */
 export const IDEMPOTENT = 'message.idempotent';
 
-/** Not in RocketMQ. RocketMQ's `reserve.time` is for tiered storage and removes nothing here. */
+/** Not in RocketMQ. RocketMQ's `reserve.time` is for its tiered storage and has no effect here. */
 const RETENTION = 'retention.hours';
 const HOUR_MS = 3_600_000;
 
@@ -67,7 +67,7 @@ export const TOPIC_ATTRIBUTES: readonly string[] = Object.keys(known);
 export type Attributes = ReadonlyMap<string, string>;
 export type Changed = { readonly attributes: Attributes } | { readonly problem: string };
 
-/** The limits in the attributes `quota.…`, which RocketMQ does not have; undefined without any. */
+/** The limits from the `quota.…` attributes, which RocketMQ lacks; undefined if none is set. */
 export function quotaOf(attributes: Attributes): Quota | undefined {
   if (attributes.size === 0) return undefined;
   const limits = RATE_QUOTAS.map(
@@ -97,8 +97,8 @@ export function parseAttributes(text: string): Attributes {
 }
 
 /**
- * Returns the attributes after `changes`, or the reason why these are not possible. `current` is
- * empty for a new topic. Groups have their own `table`.
+ * Returns the attributes after `changes`, or the reason why the changes are refused. `current` is empty
+ * for a new topic. For the attributes of a group, pass the groups' `table`.
  */
 export function changeAttributes(
   current: Attributes,

@@ -16,10 +16,7 @@ export interface AutoCreateRequest {
   readonly topicSysFlag: number;
 }
 
-/**
- * Creates a topic within the limits of the producer and the default topic; undefined if these do
- * not allow it.
- */
+/** Creates a topic within the limits of the request and the default topic; undefined if not allowed. */
 export function createForSend(
   topics: Topics,
   wanted: AutoCreateRequest,

@@ -1,4 +1,7 @@
-/** A new topic must not hide a light queue. RocketMQ would also put the files of both in one folder. */
+/**
+ * Refuses a new topic with the name of a light queue. The topic would hide the queue, and RocketMQ
+ * would put the files of both in one folder.
+ */
 import { Failure, isLightName, PROPERTY } from '../../protocol/mod.ts';
 
 export function requireNoLightName(config: { readonly enableLmq: boolean }, topic: string): void {

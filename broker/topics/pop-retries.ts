@@ -29,7 +29,7 @@ export class PopRetries {
     }
   }
 
-  /** The names that a group would have if one of the topics were its POP retry topic for `topic`. */
+  /** The names of the groups that could own a POP retry topic for `topic`. */
   groupsOf(topic: string): Set<string> {
     const names = this.#byTopic.get(topic) ?? [];
     return new Set(names.map((name) => name.slice(GROUP_START, -topic.length - 1)));

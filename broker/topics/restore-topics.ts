@@ -9,7 +9,7 @@ import type { QueueStore, RetentionStore } from '../../store/mod.ts';
 import { newTopic } from './topic-config.ts';
 import type { Topics } from './topics.ts';
 
-/** These topics are in no table, so that no client sees them. */
+/** These topics are never in the topic table, so that no client sees them. */
 const UNLISTED = [METADATA_JOURNAL_TOPIC, LIGHT_JOURNAL_TOPIC];
 
 export function restoreTopics(topics: Topics, store: QueueStore & RetentionStore, log: Log): void {
@@ -23,7 +23,7 @@ export function restoreTopics(topics: Topics, store: QueueStore & RetentionStore
   const configs = missing.map((name) => {
     const last = store.queuesOf(name).at(-1);
     const topic = newTopic(name, last === undefined ? 1 : last.queueId + 1);
-    // Without the attribute, the compacted files would be removed.
+    // Restore the attribute, or the compacted files would be removed.
     if (store.compaction.has(name)) {
       return { ...topic, attributes: new Map([['cleanup.policy', 'COMPACTION']]) };
     }

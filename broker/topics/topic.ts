@@ -21,7 +21,6 @@ import { cleanupOf, findConflict, IDEMPOTENT, liteExpirationOf, quotaOf } from '
  */
 const PLAIN_NAME_BYTES_MAX = 127;
 
-/** The part of the store that topics need. */
 export interface StoredTopics {
   topic(name: string): StoredTopic;
   useBatches(topic: string, hasBatches: boolean): void;
@@ -36,7 +35,7 @@ const NO_STORE: StoredTopics = {
   setCleanup: () => undefined,
 };
 
-/** For the permissions of a name that is no topic. The store does not learn of the name. */
+/** A topic object for permission checks on a name that is no topic. The store never sees the name. */
 export function unstoredTopic(config: TopicConfig): Topic {
   return new Topic(config, NO_STORE);
 }
@@ -48,9 +47,9 @@ export class Topic {
   readonly hash: number;
   /** Replaced by a new object when an operator changes the topic. */
   config: TopicConfig;
-  /** Whether the fast path may store to the topic: only the queue id must then be checked. */
+  /** Whether the fast path may store to this topic after checking only the queue id. */
   isPlain: boolean;
-  /** The reason why only RocketMQ can read and write the topic's messages; undefined if Gantry can. */
+  /** Why Gantry cannot read and write this topic, although RocketMQ can; undefined if Gantry can. */
   unsupported: string | undefined;
   #mapping: TopicQueueMappingDetail | undefined;
   /** False until the new topic is on disk; sends to it wait until then. */
@@ -58,7 +57,7 @@ export class Topic {
   #waitingSends = 0;
   /** The queue ids of sends must be below this. */
   queuesMax: number;
-  /** Whether a message that is sent again is stored once, without its sender asking for it. */
+  /** Whether duplicate sends are stored only once, even if the sender does not ask for that. */
   isIdempotent: boolean;
   quota: Quota | undefined;
   /** Whether this topic is the parent of lite topics. */
@@ -114,7 +113,7 @@ export class Topic {
     return this.#stored;
   }
 
-  /** Sends that wait until the topic is on disk. Later sends must not overtake them. */
+  /** Number of sends that wait until the topic is on disk. Later sends must not overtake them. */
   get waitingSends(): number {
     return this.#waitingSends;
   }
@@ -148,12 +147,14 @@ export class Topic {
     return this.config.attributes.get('cleanup.policy') === 'COMPACTION';
   }
 
-  /** No setting gives clients access to a journal. */
+  /** Whether clients have this permission. They never have access to a journal topic. */
   may(permission: number): boolean {
     return !this.#isJournal && (this.config.perm & permission) === permission;
   }
 
-  /** Call it again when the store has got a tier. */
+  /**
+   * Applies the attributes to the store. Call this again when tiered storage is attached to the store.
+   */
   applyAttributes(): void {
     const { attributes } = this.config;
     const cleanup = cleanupOf(attributes);
@@ -181,7 +182,7 @@ export function hashBytes(buffer: Buffer, start: number, end: number): number {
   for (let at = start; at < end; at++) {
     hash = (hash * 31 + (buffer[at] as number)) | 0;
   }
-  // Numbered names have adjacent hashes, which would form long runs in the table.
+  // Mix the bits: numbered names have adjacent hashes, which would cluster in the table.
   hash = Math.imul(hash, 0x9e37_79b1);
   return hash ^ (hash >>> 15);
 }

@@ -19,7 +19,6 @@ import { PopRetries } from './pop-retries.ts';
 import { hashBytes, type StoredTopics, Topic } from './topic.ts';
 import { isSameConfig, newTopic } from './topic-config.ts';
 
-/** Called with new or changed topics and with removed ones. */
 export type TopicListener = (changed: readonly Topic[], removed: readonly Topic[]) => void;
 
 export type TopicLimits = Readonly<Record<'topics' | 'queues', TableLimit>>;
@@ -47,7 +46,7 @@ export class Topics {
   /** Whether there are changes that `topics.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<TopicConfig>;
-  /** Port to `limits/`. Throws a `Failure`. */
+  /** Checks the tenants' limits, and throws a `Failure` if they are exceeded. Set by `limits/`. */
   requireOfTenants: (wanted: readonly WantedTopic[]) => void = () => undefined;
 
   constructor(wallMs: () => number, store: StoredTopics, limits = NO_LIMITS) {
@@ -89,8 +88,8 @@ export class Topics {
   }
 
   /**
-   * The topic for a message that has waited. As in RocketMQ, messages of a deleted topic are still
-   * stored, and appear when it is created again.
+   * The target topic of a delayed message. As in RocketMQ, messages of a deleted topic are still
+   * stored, and appear when the topic is created again.
    */
   forDelivery(name: string): Topic {
     return this.find(name) ?? new Topic(newTopic(name, 1), this.#store);
@@ -152,7 +151,7 @@ export class Topics {
     return topic;
   }
 
-  /** Gives a saved topic more queues. Like a new topic, it takes no messages until that is on disk. */
+  /** Adds queues to a saved topic. Like a new topic, it accepts no messages until it is saved again. */
   grow(topic: Topic, queues: number): void {
     assert(topic.isSaved, 'no save under way that would report the topic as saved');
     this.put({ ...topic.config, readQueueNums: queues, writeQueueNums: queues });
@@ -191,7 +190,6 @@ export class Topics {
     };
   }
 
-  /** Returns the changes since the last call. */
   takeChange(): Pick<TopicChange, 'changed' | 'removed'> {
     const names = [...this.#changed];
     this.#changed.clear();
@@ -202,8 +200,8 @@ export class Topics {
   }
 
   /**
-   * Makes this table newer than the table of every earlier master, so that name servers ignore what
-   * such a master still tells them.
+   * Makes this table's version newer than that of every earlier master, so that name servers ignore
+   * late registrations of an earlier master.
    */
   beginEpoch(masterEpoch: number): void {
     this.#version = { ...nextVersion(this.#version, this.#wallMs()), stateVersion: masterEpoch };

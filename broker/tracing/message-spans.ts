@@ -1,10 +1,9 @@
 /**
- * The spans that a broker adds to the traces of messages. Each is a child of the sender's span; no
+ * The spans that a broker adds to the traces of messages. Each is a child of the sender's span, and no
  * message is changed. A single message without a sampled context causes no allocation.
  *
- * The span of an appended record ends when the record is as safe as its sender has asked.
- *
- * Bound: `OPEN_MAX` spans wait for that; beyond it, the oldest ends with an error.
+ * The span of an appended record ends when the record is as safe as its sender has asked. At most
+ * `OPEN_MAX` spans stay open; beyond that, the oldest ends with an error.
  */
 import {
   BatchCursor,
@@ -46,14 +45,14 @@ interface OpenSpan extends Omit<Span, 'endMs'> {
   readonly logEnd: number;
   /** Whether the sender waits for the disk or for replicas, not only for the write. */
   readonly waits: boolean;
-  /** The same moment on both clocks. */
+  /** The time at which the span was opened, on the monotonic clock and on the wall clock. */
   readonly openedMs: number;
   readonly openedWallMs: number;
 }
 
 /** Why the broker has copied a message. */
 interface Cause {
-  /** The group that failed to consume the message. Absent if the message was delayed, and is due. */
+  /** The group that failed to consume the message. Absent for a delayed message that became due. */
   readonly group?: string;
   readonly dueMs?: number;
 }
@@ -89,7 +88,7 @@ export class MessageSpans {
     return this.#spans.stop();
   }
 
-  /** Called for each record. A copy gets a span only if `copied` follows. */
+  /** Called for each appended record. A copy gets a span only if `copied` is called next. */
   appended(input: Append, output: Appended): void {
     this.#copy = undefined;
     const { traceStart, traceEnd, uniqueKey: bytes } = output;
@@ -105,7 +104,7 @@ export class MessageSpans {
     this.#note(context, input, output, 0);
   }
 
-  /** Explains the copy that was appended last: a released message, a retry or a dead letter. */
+  /** Gives the reason for the copy that was appended last: a due message, a retry or a dead letter. */
   copied({ group, dueMs }: Cause): void {
     const last = this.#copy;
     if (last === undefined) return;
@@ -129,7 +128,9 @@ export class MessageSpans {
     this.#endWhere(({ openedMs }) => openedMs < sinceMs, 'stored, but not safe in time');
   }
 
-  /** The log has lost these records. Without a `reason`, nobody was told about them. */
+  /**
+   * Called when the log has lost the records from `from` on. `reason` is set if senders were refused.
+   */
   forgetFrom(from: number, reason?: string): void {
     this.#records.forgetFrom(from);
     if (reason !== undefined) this.#endWhere(({ logOffset }) => logOffset >= from, reason);
@@ -169,7 +170,7 @@ export class MessageSpans {
     });
   }
 
-  /** A step of the transaction of `half`. A decision covers the time since the message was stored. */
+  /** Adds a span for a step of a transaction. A decision's span starts when `half` was stored. */
   transaction(
     half: DecodedRecord,
     properties: PropertyLookup,
@@ -189,7 +190,7 @@ export class MessageSpans {
     });
   }
 
-  /** Parts of the log go to a consumer. */
+  /** Called when ranges of the log are sent to a consumer. */
   pulled({ spans, starts, lengths }: QueueRead, group: string, client: Address): void {
     if (this.#records.isEmpty) return;
     for (let span = 0; span < spans; span++) {
@@ -198,7 +199,7 @@ export class MessageSpans {
     }
   }
 
-  /** Each buffer has consecutive records that go to a consumer. */
+  /** Called when records are sent to a consumer. Each buffer holds consecutive records. */
   delivered(buffers: readonly Buffer[], group: string, client: Address): void {
     if (this.#records.isEmpty) return;
     for (const records of buffers) {
@@ -209,7 +210,7 @@ export class MessageSpans {
     }
   }
 
-  /** The span covers the time in the queue. */
+  /** Adds delivery spans for a range of the log. Each covers the message's time in its queue. */
   #deliver(logStart: number, logEnd: number, group: string, client: Address): void {
     for (let index = this.#records.indexFrom(logStart); ; index++) {
       const message = this.#records.findBefore(index, logEnd);
@@ -230,7 +231,7 @@ export class MessageSpans {
     }
   }
 
-  /** A batch that is one record has the properties of its messages in its body. */
+  /** Handles a batch that is stored as one record. Its messages have their properties in its body. */
   #appendedBatch(input: Append, output: Appended): void {
     const body = input.body.subarray(input.bodyStart, input.bodyEnd);
     const item = new BatchCursor(body);
@@ -301,7 +302,9 @@ function placeOf({ queueOffset, retries }: TracedRecord): Attributes {
   return { 'gantry.queue_offset': queueOffset, 'gantry.retries': retries };
 }
 
-/** Consumers send a retry themselves if they cannot send a message back. Ordered consumers always do. */
+/**
+ * Recognizes retries that consumers send themselves: if a send-back fails, or if they consume in order.
+ */
 function purposeOf(topic: string): Pick<Span, 'operation' | 'group'> {
   if (!isDerivedTopic(topic)) return { operation: 'store' };
   const group = topic.slice(topic.indexOf('%', 1) + 1);

@@ -1,15 +1,15 @@
 /**
- * The newest records that have spans, by log offset, so that a delivery finds their contexts without
- * reading their properties.
+ * Remembers the newest records that have spans, by log offset, so that a delivery finds their trace
+ * contexts without reading their properties.
  *
- * Bound: `RECORDS_MAX` of about 400 bytes each; then the older half is forgotten.
+ * It holds up to `RECORDS_MAX` records of about 400 bytes each; then the older half is forgotten.
  */
 import type { TracedMessage } from '../../telemetry/mod.ts';
 
-/** At the default limit, this holds the messages of at least half a minute. */
+/** At the default span rate limit, this is enough for at least half a minute. */
 const RECORDS_MAX = 32_768;
 
-/** The messages of a batch that is one record have the same log offset. */
+/** If a batch is stored as one record, its messages have the same log offset. */
 export interface TracedRecord extends TracedMessage {
   readonly logOffset: number;
   readonly queueOffset: number;
@@ -29,7 +29,7 @@ export class TracedRecords {
     if (this.#records.push(record) > RECORDS_MAX) this.#records.splice(0, RECORDS_MAX / 2);
   }
 
-  /** Other records will get these offsets. */
+  /** Forgets the records from `logOffset` on, because other records will get these offsets. */
   forgetFrom(logOffset: number): void {
     this.#records.length = this.indexFrom(logOffset);
   }

@@ -1,4 +1,7 @@
-/** Goes through the open transactions again and again: asks their producers, or gives them up. */
+/**
+ * Periodically goes through the open transactions, and either asks each producer or abandons the
+ * transaction.
+ */
 import {
   type DecodedRecord,
   formatProperties,
@@ -26,7 +29,7 @@ import { type CheckParts, ProducerChecks } from './producer-check.ts';
 
 /** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;
-/** The same limit in bytes. */
+/** Maximum number of bytes to read for checks in one turn. */
 const ROUND_BYTES = 1_048_576;
 /** Time until the next attempt while earlier checks are not sent yet. */
 const WAIT_MS = 5;
@@ -43,7 +46,7 @@ interface RoundParts extends CheckParts {
   readonly escaped: { hasHalf(logOffset: number): boolean };
 }
 
-/** Port to `Transactions`, which writes all records. False means that it cannot do so now. */
+/** Methods of `Transactions`, which writes all records. They return false if it cannot write now. */
 interface Ends {
   catchUp(): boolean;
   end(copies: readonly number[], outcome: readonly WholeMessage[]): boolean;
@@ -97,7 +100,8 @@ export class CheckRounds {
       if (isOver) {
         this.#round = undefined;
         nextMs = config.transactionCheckInterval;
-        // A former master may not have saved its last progress, which then delays the retention.
+        // Save the progress: a former master may not have saved its own, and old progress delays
+        // retention.
         this.#ends.saveProgress();
       } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
         nextMs = config.transactionTimeOut;
@@ -106,7 +110,7 @@ export class CheckRounds {
     this.checkIn(nextMs);
   }
 
-  /** After a bug the transaction stays open, and the next round checks it again. */
+  /** Runs one check. If a bug throws, the transaction stays open, and the next round checks it again. */
   #attempt<T>({ logOffset }: HalfMessage, check: () => T): T | undefined {
     return this.#parts.internalErrors.attempt('a transaction check', check, { logOffset });
   }
@@ -114,7 +118,7 @@ export class CheckRounds {
   /** Returns false if nothing can be stored now. */
   #checkOne(half: HalfMessage, nowMs: number): boolean {
     const { config, log, store } = this.#parts;
-    // A failed write may have come in the middle of the round.
+    // Check this again, because a write may have failed in the middle of the round.
     if (!this.#halves.knowsAllEnds()) return false;
     const moved = this.#movedCopiesOf(half);
     if (moved.includes(half.queueOffset)) return this.#ends.end(moved, []);
@@ -129,7 +133,8 @@ export class CheckRounds {
     const properties = parseProperties(message.properties);
     const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
     if (checks === 0 && ageOf(half, nowMs) < immunityMs(properties)) return true;
-    // The producer of a restored transaction has not been asked since the backup.
+    // After a restore, count the age from the restore: the producer has not been asked since the
+    // backup.
     const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
     const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
     const hasExpired = bornMs < store.expiry.cutoffMs(usualRetentionHours(config) * HOUR_MS);
@@ -163,12 +168,12 @@ export class CheckRounds {
     if (this.#parts.diskShares.takeCheck(properties, message.body.length + counted.length)) {
       return this.#ask(half, message, counted);
     }
-    // Without a copy the check does not count, but the producer can still decide.
+    // Ask without storing a copy. The check is then not counted, but the producer can still decide.
     this.#checks.ask({ ...message, properties: counted });
     return true;
   }
 
-  /** The copies up to the last escaped copy. A later copy may have come back from the other group. */
+  /** The copies up to the last one that escaped to another group. Later copies may have come back. */
   #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
     const { escaped } = this.#parts;
     const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));
@@ -176,8 +181,8 @@ export class CheckRounds {
   }
 
   /**
-   * Stores the message again, with the number of checks, and asks a producer of its group. So the
-   * saved progress never waits for a transaction that stays open.
+   * Stores the message again with its number of checks, and asks a producer of its group. Because of
+   * the new copy, an open transaction never holds back the saved progress.
    */
   #ask(half: HalfMessage, message: DecodedRecord, properties: Buffer): boolean {
     const topic = ownTopic(this.#parts.topics, HALF_TOPIC);

@@ -61,13 +61,13 @@ export function endHandlers(parts: EndParts): Pick<Handlers<Table>, 'END_TRANSAC
   };
 }
 
-/** A producer that gets an answer may exit, so nobody could ask it again. */
+/** Answers when the decision is safe, because the producer may then exit and cannot be asked again. */
 async function answerWhenSafe({ transactions }: EndParts): Promise<Record<string, never>> {
   if (await transactions.areEndsSafe()) return {};
   throw new Failure('SystemBusy', 'the decision is not safe yet: send it again');
 }
 
-/** After a `Failure` nothing has changed. */
+/** If this throws a `Failure`, nothing has changed. */
 export function endTransaction(
   parts: EndParts,
   header: Header,

@@ -1,6 +1,6 @@
 /**
- * The fast path of END_TRANSACTION, for requests that want no answer, as clients send them. It only
- * reads the header faster. Requests to be refused are left to `end-handler.ts`.
+ * The fast path of END_TRANSACTION, for the one-way requests that clients send. It only reads the
+ * header faster. Requests that must be refused are left to `end-handler.ts`.
  */
 
 import type { HistogramSeries } from '../../metrics/mod.ts';
@@ -52,7 +52,7 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
   };
 }
 
-/** A value in an unusual form can only cause a refusal here; the slow path then reads it. */
+/** Misreading an unusual value can only cause a refusal, and then the slow path reads the request. */
 function readHeader(fields: NamedFields, scan: HeaderScan, buffer: Buffer, needsIds: boolean) {
   return {
     msgId: needsIds ? fields.text(scan, buffer, FIELDS.msgId) : undefined,

@@ -25,13 +25,13 @@ import { logOffsetFrom } from '../storing/message-reader.ts';
 
 /** RocketMQ keeps its progress in both topics as the offsets of this group. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
-/** Both topics have one queue. */
+/** The id of the only queue of each of the two topics. */
 const QUEUE = 0;
 /** The indexes of both topics for the reader. */
 const [HALVES, OPERATIONS] = [0, 1];
 /**
- * While one transaction stays open, millions may end. Beyond this number of entries, each further
- * entry stands for this many operations.
+ * Limits memory, as millions of transactions may end while one stays open. Once there are this many
+ * `Operation` entries, each further entry covers this many operations.
  */
 const OPERATIONS_SHARED = 1024;
 
@@ -46,13 +46,13 @@ export interface HalfMessage {
   readonly copies: number[];
 }
 
-/** Messages that name ended transactions, from `queueOffset` up to the next such entry. */
+/** The messages of the operation topic from `queueOffset` up to the next `Operation` entry. */
 interface Operation {
   readonly queueOffset: number;
   lastEnded: number;
 }
 
-/** How far both topics are done. */
+/** The queue offsets up to which the half topic and the operation topic are done. */
 export interface Progress {
   readonly half: number;
   readonly operation: number;
@@ -73,7 +73,7 @@ export class HalfMessages {
   readonly #copies = new Map<string, number[]>();
   readonly #openByTopic = new Map<string, number>();
   #operations: Operation[] = [];
-  /** Copies that this broker has stored and not read yet. They have replaced other copies already. */
+  /** Copies that this broker has stored but not read back yet. They already replace older copies. */
   readonly #ownCopies = new Set<number>();
   /** Half messages before this offset may count as ended only because the saved progress said so. */
   #skippedEnd = 0;
@@ -96,17 +96,19 @@ export class HalfMessages {
     });
   }
 
-  /** Whether no decision in the log is unknown, confirmed or not. Otherwise a commit could repeat. */
+  /**
+   * Whether all decisions in the log are known, even unconfirmed ones. If not, a commit could repeat.
+   */
   knowsAllEnds(): boolean {
     const { nextOffset } = this.#store.topic(OPERATION_HALF_TOPIC).queue(QUEUE);
     return this.reader.keepUp() && this.reader.nextOf(OPERATIONS) >= nextOffset;
   }
 
-  /** On a replica. A master may give a message up without a note, and only move its progress on. */
+  /** Makes a replica follow the saved progress: a master may abandon a message without an operation. */
   followProgress(): void {
     const { reader } = this;
     const saved = this.#saved(HALF_TOPIC);
-    // After a cut, other messages have these offsets.
+    // If the progress went back, the log was cut and other messages have these offsets. Read again.
     if (saved < this.#skippedEnd) reader.restart();
     if (saved <= this.takeProgress().half) return;
     this.#skippedEnd = saved;
@@ -134,7 +136,7 @@ export class HalfMessages {
     }
   }
 
-  /** A copy for a check replaces the oldest copy. */
+  /** Adds a half message. A copy that was stored for a check replaces the oldest copy. */
   #add({ queueOffset, logOffset, storeTimestamp }: RecordView, properties: PropertyLookup): void {
     const topic = topicOf(properties);
     const key = keyOf(properties, logOffset, topic);
@@ -154,7 +156,7 @@ export class HalfMessages {
     return this.#open.size;
   }
 
-  /** How many open half messages are further copies of another one. */
+  /** Number of open half messages that are extra copies of another half message. */
   get repeats(): number {
     return this.#open.size - this.#copies.size;
   }
@@ -192,7 +194,7 @@ export class HalfMessages {
     return this.#copies.get(key)?.slice() ?? [];
   }
 
-  /** Infinite if this copy is not open. */
+  /** The log offset of an open copy; infinite if the copy is not open. */
   logOffsetOf(queueOffset: number): number {
     return this.#open.get(queueOffset)?.logOffset ?? Number.POSITIVE_INFINITY;
   }
@@ -215,7 +217,7 @@ export class HalfMessages {
     this.reader.noteAppended();
   }
 
-  /** A new message in the half topic takes the place of these copies. */
+  /** Replaces these copies by the new copy at `copyOffset` in the half topic. */
   replace(queueOffsets: readonly number[], copyOffset: number): void {
     for (const offset of queueOffsets) this.forget(offset);
     this.#ownCopies.add(copyOffset);
@@ -234,7 +236,7 @@ export class HalfMessages {
     } else copies.splice(copies.indexOf(queueOffset), 1);
   }
 
-  /** Log offset of the oldest message that may be open, by the saved progress; or infinite. */
+  /** Log offset of the oldest half message that the saved progress does not cover; infinite if none. */
   neededFrom(): number {
     return logOffsetFrom(this.#store.topic(HALF_TOPIC).queue(QUEUE), this.#saved(HALF_TOPIC));
   }
@@ -266,8 +268,8 @@ export class HalfMessages {
   }
 
   /**
-   * The saved progress of the operations may be newer than that of the half messages. So reading
-   * begins at the first operation that comes after the first half message to read.
+   * Reading begins at the first operation after the first half message to read. The saved progress of
+   * the operations is not used, because it may be newer than the saved progress of the half messages.
    */
   #firstNeededOperation(): number {
     const firstHalf = this.neededFrom();
@@ -278,14 +280,14 @@ export class HalfMessages {
     );
   }
 
-  /** The log may have lost messages after the progress was saved. */
+  /** The saved progress, limited to the queue's end, because the log may have lost messages since. */
   #saved(topic: string): number {
     const { maxOffset } = this.#store.topic(topic).queue(QUEUE);
     return Math.min(this.#offsets.find(topic, GROUP, QUEUE) ?? 0, maxOffset);
   }
 }
 
-/** Identifies all copies of a message. Other topics and other users may have the same unique key. */
+/** A key shared by all copies of a message. It includes topic and owner, as unique keys may collide. */
 export function keyOf(
   properties: PropertyLookup,
   logOffset: number,
@@ -295,12 +297,12 @@ export function keyOf(
   return `${topic} ${owner}\0${properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`}`;
 }
 
-/** A time far ahead is from a wrong clock. It counts as old, or it would hold up all later checks. */
+/** A time in the future (from a wrong clock) counts as old, or it would block all later checks. */
 export function ageOf({ storeTimestamp }: HalfMessage, nowMs: number): number {
   return Math.abs(nowMs - storeTimestamp);
 }
 
-/** For the log. */
+/** The fields that describe a half message in log lines. */
 export function factsOf({ key, topic }: HalfMessage) {
   return { topic, key: key.slice(key.indexOf('\0') + 1) };
 }
@@ -345,7 +347,7 @@ export const OPERATION_PROPERTIES = Buffer.from(
   ),
 );
 
-/** The time in which the producer does not want to be checked; 0 if it has set none. */
+/** How long the producer does not want to be checked; 0 if it has set no immunity time. */
 export function immunityMs(properties: PropertyLookup): number {
   const seconds = Number(properties.get(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS) ?? Number.NaN);
   return Number.isInteger(seconds) && seconds >= 0 ? seconds * 1000 : 0;

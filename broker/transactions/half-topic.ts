@@ -13,13 +13,13 @@ import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 
-/** A retry no longer belongs to the transaction of the original message. */
+/** Whether this is a half message. A retry is not: it has left the original message's transaction. */
 export function isHalf(properties: PropertyLookup, reconsumeTimes: number): boolean {
   const isTransactional = properties.get(PROPERTY.TRANSACTION)?.toLowerCase() === 'true';
   return isTransactional && !(reconsumeTimes > 0 && delayLevelOf(properties) > 0);
 }
 
-/** The properties keep the real topic and queue. A delay begins when the message is committed. */
+/** Saves the real topic and queue in the properties. A requested delay begins only at the commit. */
 export function routeHalf(
   { config, topics }: { readonly config: BrokerConfig; readonly topics: Topics },
   { topic, queueId }: Target,

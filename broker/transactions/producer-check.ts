@@ -31,20 +31,20 @@ export interface CheckParts {
   readonly answer: Pick<SendAnswer, 'messageId'>;
 }
 
-/** A sender that does not decide has no preference in later checks. */
+/** Number of checks for which the original sender is preferred to other producers. */
 const SENDER_CHECKS_MAX = 2;
 
-/** The next checks wait while more than this is being stored, or is unsent to a producer. */
+/** Further checks wait while more than this many bytes are being stored or are unsent to a producer. */
 const PENDING_BYTES_MAX = 1_048_576;
 /** How long checks wait for a producer that does not read. */
 const READ_MS_MAX = 1000;
-/** A producer with more unsent output is not asked. Twice as much would end its connection. */
+/** A producer with more unsent bytes than this is not asked. Twice as many close its connection. */
 const UNSENT_BYTES_MAX = 8_388_608;
 
 export class ProducerChecks {
   readonly #parts: CheckParts;
   #storingBytes = 0;
-  /** The producers that were asked last and have much to read. */
+  /** Recently asked producers that still have much unread data. */
   readonly #readers = new Set<ServerConnection>();
   #readUntilMs = 0;
 
@@ -67,7 +67,7 @@ export class ProducerChecks {
     return members.length > 0 && !members.some(canTakeCheck);
   }
 
-  /** Counts a message until its copy is stored. Then call it again with negative `bytes`. */
+  /** Counts a copy that is being stored. When it is stored, call this again with negative `bytes`. */
   countStoring(bytes: number): void {
     this.#storingBytes += bytes;
   }
@@ -77,7 +77,8 @@ export class ProducerChecks {
     const { clock, producers, random } = this.#parts;
     const properties = parseProperties(half.properties);
     const best = findBest(producers, half, properties);
-    // The check is counted already, and other checks may have gone out while its copy was stored.
+    // Accept a busy producer if necessary: the check is already counted, and others may have gone
+    // first.
     const members = best.filter(best.some(canTakeCheck) ? canTakeCheck : canTakeCountedCheck);
     const member = members.length > 0 ? members[random.below(members.length)] : undefined;
     if (member === undefined) return;
@@ -122,8 +123,8 @@ function sendCheck(
 }
 
 /**
- * The sender; or else the producers with transactions in this topic; or else the producers on the
- * sender's host, which is all that a broker knows after its start; or else the whole group.
+ * Chooses whom to ask, in this order: the sender; producers with transactions in this topic; producers
+ * on the sender's host, which is all that a restarted broker knows; the whole producer group.
  */
 function findBest(
   producers: Producers,

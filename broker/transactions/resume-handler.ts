@@ -40,7 +40,7 @@ export function resumeHandlers(
   };
 }
 
-/** A half message of an open transaction, or one that was given up. */
+/** Finds the half message. Throws unless its transaction is open or was abandoned. */
 function requireResumable({ store, transactions }: ResumeParts, msgId: string): DecodedRecord {
   const message = findNamedMessage(store, parseOffsetMessageId(msgId).logOffset);
   if (message?.topic === TRANSACTION_EXPIRED_TOPIC) return message;

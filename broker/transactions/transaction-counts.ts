@@ -22,7 +22,7 @@ export function countEnds(metrics: Meters): CountEnd {
   const ages = metrics.rocketmq_finish_message_latency_milliseconds.lookupBy(labelsOf);
   return (decision, topic, ageMs) => {
     ends[decision](topic).add(1);
-    // RocketMQ shows whole seconds under this name, and its buckets are made for them.
+    // Record whole seconds, as RocketMQ does for this metric. Its buckets are made for seconds.
     if (decision === 'commit') ages(topic).observe(Math.max(0, Math.floor(ageMs / 1000)));
   };
 }

@@ -1,9 +1,9 @@
 /**
  * Ends transactions as their producers decide. `check-rounds.ts` asks producers that have not decided.
  *
- * A commit stores the message in its real topic, and the operation topic notes that the transaction has
- * ended. Both are written at once. Only a power cut or a failover can leave a log that ends between
- * them; then the next master adds the note. So no commit is forgotten or repeated.
+ * A commit stores the message in its real topic, and a *note* in the operation topic, which says that
+ * the transaction has ended. Both are written together. Only a power cut or a failover can leave a log
+ * that ends between them; then the next master adds the note. So no commit is forgotten or repeated.
  */
 
 import {
@@ -69,7 +69,7 @@ export interface TransactionParts {
   readonly producers: Producers;
   readonly intake: Intake;
   readonly logTables: LogTables;
-  /** Port to the server: requests the end-of-turn work of this turn. */
+  /** Asks the server to run the end-of-turn work. */
   readonly schedule: () => void;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
@@ -81,7 +81,7 @@ export interface TransactionParts {
   readonly noteRefusal: NoteRefusal;
   /** Address of this broker, which is the sender of its own messages. */
   readonly host: DecodedRecord['storeHost'];
-  /** Port to the acting master: the half messages that a slave has moved to other groups. */
+  /** The half messages that an acting master has moved to other broker groups. */
   readonly escaped: {
     readonly isAwaited: boolean;
     readonly halvesEnd: number;
@@ -89,9 +89,9 @@ export interface TransactionParts {
   };
 }
 
-/** The limit is one open transaction for this much memory. Each needs about 400 bytes. */
+/** One open transaction is allowed per this many bytes of memory. Each needs about 400 bytes. */
 const MEMORY_PER_TRANSACTION = 2048;
-/** Repeated sends of one message end together, in one record. */
+/** Maximum number of copies of one message from repeated sends. One record must end them all. */
 const COPIES_MAX = 256;
 
 export class Transactions implements LogTable {
@@ -102,14 +102,14 @@ export class Transactions implements LogTable {
   readonly #countEnd: CountEnd;
   readonly #rounds: CheckRounds;
   #isRunning = false;
-  /** The note for `#unnoted` is not appended yet. */
+  /** Whether the note for `#unnoted` must still be appended. */
   #mustNote = false;
-  /** Whether the progress may have moved, and whether an earlier progress waits until it is safe. */
+  /** Whether the progress may have moved, and whether an earlier progress is waiting to become safe. */
   #hasMoved = false;
   #isSaving = false;
-  /** Safe progress that waits for a flush. Otherwise a power cut could keep it and lose its commits. */
+  /** Progress that is saved after the next flush, or a power cut could keep it but lose its commits. */
   #unflushed: { readonly progress: Progress; readonly logEnd: number } | undefined;
-  /** Kept after its note is added, because the log may lose the note. */
+  /** The commit whose note was missing. Kept after the note is added, as the log may lose the note. */
   #unnoted: UnnotedCommit | undefined;
   /** The queue offset after the last half message that may be a copy of an earlier one. */
   #copiesEnd = 0;
@@ -143,7 +143,7 @@ export class Transactions implements LogTable {
     });
   }
 
-  /** For a broker that starts as the master, before it listens: it then refuses no decision. */
+  /** Reads the open transactions before a master listens, so that it need not refuse decisions. */
   async load(): Promise<void> {
     while (this.#halves.reader.readSlice()) await endOfTurn(this.#parts.clock);
   }
@@ -168,7 +168,9 @@ export class Transactions implements LogTable {
     this.#rounds.stop();
   }
 
-  /** Notes are appended with their commits. This saves the progress when all before it is safe. */
+  /**
+   * Saves the progress once the log before it is safe. Notes were already appended with their commits.
+   */
   write(): Written {
     if (!this.#isRunning) return 'all';
     if (this.#mustNote) this.#mustNote = !this.#catchUp() && !this.#noteUnread();
@@ -182,7 +184,7 @@ export class Transactions implements LogTable {
     this.#answers.tell({
       onSafety: (safety) => {
         this.#isSaving = false;
-        // A slave that is always late must not hold the retention up.
+        // Accept a timeout too: a slave that is always late must not block retention.
         if (!(safety instanceof Failure) && this.#isRunning) this.#unflushed = { progress, logEnd };
         if (this.#saveFlushedProgress() && this.#hasMoved) this.#parts.schedule();
       },
@@ -190,7 +192,7 @@ export class Transactions implements LogTable {
     return 'all';
   }
 
-  /** Returns false while progress still waits. The end of each flush starts a turn. */
+  /** Returns false while the progress waits for a flush. Each finished flush starts a new turn. */
   #saveFlushedProgress(): boolean {
     if (this.#unflushed === undefined) return true;
     if (this.#parts.store.flushedEnd < this.#unflushed.logEnd) return false;
@@ -199,7 +201,7 @@ export class Transactions implements LogTable {
     return true;
   }
 
-  /** On a slave: the open half messages, oldest first. Undefined while ended messages may seem open. */
+  /** On a slave: the open half messages, oldest first. Undefined until all decisions are read. */
   findOpen(): MapIterator<HalfMessage> | undefined {
     this.#halves.followProgress();
     return this.#halves.knowsAllEnds() ? this.#halves.all() : undefined;
@@ -209,7 +211,7 @@ export class Transactions implements LogTable {
     if (this.#isRunning) this.#rounds.checkIn(0);
   }
 
-  /** Log offset of the oldest message of an open transaction, on slaves too; or infinite. */
+  /** Log offset of the oldest open half message; infinite if there is none. Works on slaves too. */
   neededFrom(): number {
     return this.#halves.neededFrom();
   }
@@ -228,10 +230,10 @@ export class Transactions implements LogTable {
     const { maxOffset, nextOffset } = queue;
     if (queueOffset >= maxOffset) return false;
     const known = halves.copiesAt(queueOffset, logOffset);
-    // A body that looks like a half message decides nothing.
+    // Ignore an offset that points into a message body which only looks like a half message.
     if (known === undefined && !store.isMessage(half)) return !queue.isDamaged(queueOffset);
     const copies = known ?? halves.copiesOf(keyOf(properties, logOffset));
-    // Another group may decide it, and must be able to ask the producer.
+    // If the message has escaped, the other group decides, and must be able to ask the producer.
     const { escaped } = this.#parts;
     const hasMoved = copies.length > 0 ? escaped.hasHalf(logOffset) : logOffset < escaped.halvesEnd;
     if (hasMoved) return false;
@@ -290,7 +292,9 @@ export class Transactions implements LogTable {
     );
   }
 
-  /** The last quarter of the limit is for topics with few open transactions. */
+  /**
+   * Whether the last quarter of the limit is reached. It is reserved for topics with few transactions.
+   */
   get isNearlyFull(): boolean {
     return this.#halves.size >= (this.#openMax * 3) / 4;
   }
@@ -332,7 +336,10 @@ export class Transactions implements LogTable {
     return copies.length === 0 || this.#end(copies, []);
   }
 
-  /** The note cannot wait for the load: once other records follow, no master finds the commit. */
+  /**
+   * Appends the missing note before loading ends. Once other records follow, no master finds the
+   * commit.
+   */
   #noteUnread(): boolean {
     if (this.#unnoted === undefined || this.#parts.escaped.isAwaited) return false;
     return this.#storeNote([this.#unnoted.queueOffset], []);

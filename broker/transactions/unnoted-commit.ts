@@ -1,4 +1,4 @@
-/** Finds a committed message at the end of the log: the note that ends its transaction is missing. */
+/** Finds a commit at the end of the log that lacks the note which ends its transaction. */
 import { HALF_TOPIC, PROPERTY, parseProperties, SYS_FLAG } from '../../protocol/mod.ts';
 import type { QueueStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -12,7 +12,7 @@ export interface UnnotedCommit {
   readonly halvesEnd: number;
 }
 
-/** After a cut of the log this reads its last file, so call it only if a transaction may be open. */
+/** Call this only if a transaction may be open, because after a cut it reads the last log file. */
 export function findUnnotedCommit(store: QueueStore): UnnotedCommit | undefined {
   const last = findMessage(store, store.rawLog.lastRecord() ?? -1);
   if (last === undefined) return undefined;

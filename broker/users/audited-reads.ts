@@ -33,7 +33,7 @@ interface Tables {
 type Messages = Pick<AccessParts, 'namedMessages' | 'store'>;
 
 const LOOKUPS = ['QUERY_MESSAGE', 'VIEW_MESSAGE_BY_ID', 'PEEK_MESSAGE'] as const;
-/** Applications consume with these requests, so they count only for a person or in the tools' group. */
+/** Requests that applications use too. They are audited only for a person, or in the tools' group. */
 const CONSUMING = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE', 'POP_MESSAGE', 'POP_LITE_MESSAGE'] as const;
 const READS = new Map<number, { readonly request: string; readonly isLookup: boolean }>(
   [...LOOKUPS, ...CONSUMING].map((request, at) => [
@@ -58,7 +58,7 @@ export class AuditedReads {
     );
   }
 
-  /** The same check, which also logs. An open broker does not know who reads. */
+  /** Wraps the access check so that it also logs reads. This needs authentication to know the reader. */
   after<Guard extends Pick<ServerParts, 'access'>>(guard: Guard, config: BrokerConfig): Guard {
     const { access } = guard;
     if (access === undefined || !config.authenticationEnabled) return guard;
@@ -91,12 +91,12 @@ export class AuditedReads {
     const named = isByOffset
       ? loadedTopicAt(this.#parts, Number(fields['offset']), command)
       : fields['topic'];
-    // If the message must be loaded first, its check is repeated.
+    // If the message is not loaded yet, there is no topic, and the check is repeated after the load.
     const topic = shown(named ?? undefined);
-    // Replicas compare their logs by offset.
+    // Skip brokers' reads by offset: replicas use them to compare logs.
     if (topic === undefined || (isByOffset && role === 'broker')) return;
     const person = shown(findNameOfPerson(fields[PERSON]));
-    // Names that a caller makes up must not earn it more records.
+    // Trust only a Super user's person name. Otherwise invented names would create more audit records.
     const reader = { user, person: userType === 'Super' ? person : undefined };
     const ranges = rangesOf(request, fields);
     const summed = isByOffset ? topic : summedAs(store, topics, topic);

@@ -32,7 +32,7 @@ import type { Users } from './users.ts';
 
 export interface AccessParts extends AuditParts {
   readonly config: BrokerConfig;
-  /** Without the TLS of calls between servers. */
+  /** A runtime that does not use TLS for calls between servers. */
   readonly plain: Runtime;
   readonly store: QueueStore;
   readonly namedMessages: NamedMessages;
@@ -41,7 +41,7 @@ export interface AccessParts extends AuditParts {
   readonly connections: ConnectionQuota;
 }
 
-/** No rule covers this topic. */
+/** A topic that no access rule can allow. */
 const FORBIDDEN = METADATA_JOURNAL_TOPIC;
 
 const FAST_REQUESTS = [
@@ -51,7 +51,7 @@ const FAST_REQUESTS = [
   'LITE_PULL_MESSAGE',
 ] as const;
 
-/** Empty if nobody checks users. */
+/** Returns no checks if neither this broker nor a proxy checks users. */
 export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | 'fastAccess'> {
   const { clock, config, connections, log, metrics, store, users } = parts;
   showAccessMetrics(metrics);
@@ -100,7 +100,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
         return false;
       }
       connection.signingKey = check.signingKey;
-      // Quotas of users apply only while others cannot claim their names.
+      // Apply user quotas only if checks are enforced. Otherwise anybody could use another user's name.
       const isCounted = check.hasQuota && !config.accessLogOnly;
       connection.userName = config.accessLogOnly ? '' : check.userName;
       const { signerName } = check;
@@ -110,8 +110,9 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
 }
 
 /**
- * A proxy cannot see the topic of a message that is handed back by its offset, and the copy would let
- * its client read any topic. So an open broker checks this request for a proxy that enforces rules.
+ * Lets a broker without authentication check send-back requests for a proxy that enforces rules. The
+ * proxy cannot see the topic of a message that is named by its offset, and the retry copy would let the
+ * client read any topic.
  */
 function behindProxy(
   guard: RemotingGuard,
@@ -144,7 +145,9 @@ function warnWithoutServerUser({ config, log, users }: AccessParts): void {
   }
 }
 
-/** Like `topicAt`. Null: the message is not loaded, and the request is checked again when it is. */
+/**
+ * Like `topicAt`, but null if the message is not loaded. The request is checked again after the load.
+ */
 export function loadedTopicAt(
   { namedMessages, store }: Pick<AccessParts, 'namedMessages' | 'store'>,
   logOffset: number,

@@ -1,4 +1,7 @@
-/** Finds the broker groups of this cluster, for the parts that exchange users and their use. */
+/**
+ * Finds the broker groups of this cluster, for the code that shares users and their usage between
+ * groups.
+ */
 import { type ClusterInfo, clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
 import { nameServerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
@@ -20,7 +23,7 @@ interface Visitor {
   /** Asks only for this group and its neighbours. Older name servers still list all groups. */
   readonly neighboursOf?: string | undefined;
   readonly isStopped: () => boolean;
-  /** Unless this broker is at a standby, `groups` has each group at the site that serves it. */
+  /** `groups` lists each group at the site that serves it, unless this broker is at a standby site. */
   readonly visit: (groups: ClusterGroups, listed: ClusterInfo) => unknown;
   readonly onError: (error: unknown) => void;
 }

@@ -1,8 +1,8 @@
 /**
- * Quotas for the requests that name stored messages by an id or a key. Whatever a client makes the
- * broker store counts as sent, and whatever it makes the broker hand out counts as received.
+ * Applies quotas to the requests that name stored messages by an id or a key. Messages that such a
+ * request stores count as sent, and messages that it returns count as received.
  *
- * Only the user's quota applies: a topic at its limit must not keep people from looking into it.
+ * Only the user's quota applies, so that people can still inspect a topic that is at its limit.
  */
 import { type brokerRequests, NO_BODY, parseOffsetMessageId } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';

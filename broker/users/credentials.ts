@@ -6,9 +6,9 @@ import type { Random } from '../../runtime/mod.ts';
 
 const PASSWORD_LENGTH_MAX = 256;
 const SUBJECT_LENGTH_MAX = 512;
-/** OpenSSL puts the first two words before a name, and writes the other words in capitals. */
+/** Not valid attribute names: OpenSSL's prefixes `subject` and `issuer`, and lower-case attributes. */
 const NO_ATTRIBUTE = '[Ss]ubject|[Ii]ssuer|cn|ou?|c|l|st|dc';
-/** As in RFC 2253, which escapes commas and outer spaces. */
+/** One attribute of a name, as in RFC 2253, which escapes commas and outer spaces. */
 const ATTRIBUTE = String.raw`(?!(?:${NO_ATTRIBUTE})=)[\w.]+=(?! )(?: *(?:\\.|[^\\, ]))*`;
 const ALTERNATIVE_NAME = String.raw`(?:DNS|URI|email):\S+`;
 const SUBJECTS = {

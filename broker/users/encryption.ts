@@ -1,9 +1,9 @@
 /**
- * Encrypts the users that one broker gives another. A signed request can be repeated by whoever has
- * seen it, answers are not signed, and an open name server lets anybody register as a broker. So only
- * the key, which follows from the password of the servers, keeps strangers out.
+ * Encrypts the users that one broker sends to another. Anybody who has seen a signed request can replay
+ * it, answers are not signed, and an open name server lets anybody register as a broker. So only the
+ * key, which is derived from the servers' password, keeps strangers out.
  *
- * The format is AES-256-GCM: 12 random bytes, the tag of 16 bytes, the text.
+ * The format is AES-256-GCM: 12 random bytes, the tag of 16 bytes, the ciphertext.
  */
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 import type { Random } from '../../runtime/mod.ts';
@@ -13,7 +13,10 @@ const CIPHER = 'aes-256-gcm';
 const TAG_START = 12;
 const TEXT_START = 28;
 
-/** The key for one answer. Brokers with different checks have different keys, so they share nothing. */
+/**
+ * The key for one answer. It depends on the access settings, so only equally strict brokers share
+ * users.
+ */
 export function keyOf(password: string, config: BrokerConfig, nonce: string): Buffer {
   const { accessLogOnly, authorizationEnabled, brokerClusterName } = config;
   const purpose = ['users', brokerClusterName, accessLogOnly, authorizationEnabled, nonce];

@@ -1,8 +1,8 @@
-/** RocketMQ keeps users and rules in RocksDB, which only RocketMQ can read. */
+/** Warns about RocketMQ's users and rules. They are in RocksDB, which Gantry cannot read. */
 import type { Runtime } from '../../runtime/mod.ts';
 import type { Users } from './users.ts';
 
-/** The broker may start all the same: with authentication, it refuses users that it lacks. */
+/** Only warns. Starting is safe, because a broker with authentication refuses unknown users. */
 export function warnOfJavaUsers({ disk, log }: Runtime, storeFolder: string, users: Users): void {
   const path = `${storeFolder}/config/users`;
   if (!disk.exists(`${path}/CURRENT`)) return;

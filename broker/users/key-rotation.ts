@@ -1,6 +1,6 @@
 /**
- * Follows the key file, encrypts the passwords again when its first key changes, and shows which keys
- * are still needed (ADR 61). A replica leaves the passwords as its master has written them.
+ * Watches the key file, re-encrypts the passwords when the file's first key changes, and shows which
+ * keys are still needed (ADR 61). A replica leaves the passwords as its master has written them.
  */
 import {
   type Runtime,
@@ -74,11 +74,11 @@ export class KeyRotation {
     this.#job.cancel();
   }
 
-  /** False after a start without the right key file, until it is mended. That stops a rolling update. */
+  /** False from a start with a wrong key file until the file is fixed. This stops a rolling update. */
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
     const hasKeys = this.#findProblem()?.kind !== 'keyMissing';
-    // Only the users of its master show whether a replica has the right file.
+    // A replica knows that its key file is right only after it has copied its master's users.
     this.#hasHadKeys = hasKeys && this.#hasCurrentTables;
     return hasKeys;
   }
@@ -110,7 +110,7 @@ export class KeyRotation {
     return role.isMaster || (!journal.needsSnapshot && journal.isInstalled);
   }
 
-  /** What this broker does not know yet may need any key: backups, and records of the journal. */
+  /** The keys that are needed. Backups and journal records that are not read yet may need any key. */
   #needs(): { backups: string[]; passwords: string[]; tier?: string[] } {
     const { backups, journal, tiering, users } = this.#parts;
     const possible = journal.isOn && !this.#hasCurrentTables ? this.#keys.ids : [];
@@ -204,7 +204,7 @@ export class KeyRotation {
     return id === NO_KEY || this.#keys.find(id) !== undefined;
   }
 
-  /** A key that has left the file still works, but only until a restart. */
+  /** The needed keys that the file lacks. A removed key still works, but only until a restart. */
   #lacking(neededIds: readonly string[]): string[] {
     const { ids, lostIds } = this.#keys;
     return neededIds.filter((id) => !ids.includes(id) && !lostIds.includes(id));

@@ -1,13 +1,13 @@
 /**
- * The other broker groups of the cluster, including groups that are down, which name servers forget at
- * once. A forgotten group keeps its entry, so that no other group brings it back. A group has an entry
- * for itself only while it is new.
+ * Remembers the other broker groups of the cluster, because name servers forget a group as soon as it
+ * is down. A group that was explicitly forgotten keeps a marked entry, so that no other group brings it
+ * back. A group has an entry for itself only while it is new.
  */
 import type { KnownGroup } from '../../protocol/bodies/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { UsersTable } from '../metadata/users-table.ts';
 
-/** Further groups get the users too, but are not missed when they are down. */
+/** Maximum number of remembered groups. Others get the users too, but their absence is not noticed. */
 const GROUPS_MAX = 4096;
 const NAME_LENGTH_MAX = 256;
 
@@ -20,25 +20,25 @@ export class KnownGroups {
     this.#table = table;
   }
 
-  /** This group began empty, and has not yet taken the users without versions. */
+  /** Whether this group began empty, and has not yet copied the users that have no versions. */
   get isNew(): boolean {
     return this.#find(this.#config.brokerName)?.version === 0;
   }
 
   set isNew(isNew: boolean) {
     const { brokerClusterName: cluster, brokerName } = this.#config;
-    // No other group takes an entry with the version 0.
+    // Version 0 keeps other groups from copying this entry.
     this.#table.set(brokerName, isNew ? { cluster, isForgotten: false, version: 0 } : undefined);
   }
 
-  /** Sorted. */
+  /** The names of the other groups, sorted. */
   names(): string[] {
     const isOther = (name: string) => name !== this.#config.brokerName;
     const all = [...this.#table.entries.keys()].filter(isOther);
     return all.filter((name) => this.#find(name)?.isForgotten === false).sort();
   }
 
-  /** The other groups that encrypted when they last answered. */
+  /** The other groups that were encrypting passwords when they last answered. */
   get encrypting(): string[] {
     if (!this.#config.authenticationEnabled) return [];
     return this.names().filter((name) => this.#find(name)?.keyId !== undefined);
@@ -70,7 +70,7 @@ export class KnownGroups {
     if (group.version > (this.#find(name)?.version ?? 0)) this.#table.set(name, group);
   }
 
-  /** A restored backup may have the groups of another cluster. */
+  /** Ignores the groups of another cluster, which a restored backup may contain. */
   #find(name: string): KnownGroup | undefined {
     const group = this.#table.entries.get(name);
     return group?.cluster === this.#config.brokerClusterName ? group : undefined;

@@ -1,16 +1,16 @@
 /**
- * A new group takes a user without versions only if that user is the same in all groups that have
- * answered: a user that is missing anywhere may have been deleted. The initial user is always taken, or
- * its initial password would be valid here.
+ * Copies users without versions into a new group. A user is copied only if it is the same in all groups
+ * that have answered, because a user that is missing anywhere may have been deleted. The initial user
+ * is always copied, or its initial password would be valid here.
  *
- * Nothing else copies a password without a version. So while such a password is withheld, its user is
- * stored without passwords and stays undecided.
+ * No other code copies a password without a version. So while the other group withholds that password,
+ * the user is stored without passwords and stays undecided.
  */
 import type { StoredUser, UserState } from '../../protocol/bodies/mod.ts';
 import type { Users } from './users.ts';
 import { isSameUser, merge } from './versions.ts';
 
-/** `offers` has a map for each group. Only the undecided users stay in these maps. */
+/** `offers` has the users of each other group. Users that are decided are removed from these maps. */
 export function takeOlderUsers(users: Users, offers: readonly Map<string, UserState>[]): void {
   const { passwords } = users;
   for (const name of new Set(offers.flatMap((offer) => [...offer.keys()]))) {
@@ -20,7 +20,7 @@ export function takeOlderUsers(users: Users, offers: readonly Map<string, UserSt
     else if (users.stored.has(name)) continue;
     const newest = [...found, users.stateOf(name)].reduce((one, other) => merge(one, other));
     const compared = ({ user }: UserState) => (isWhole ? user : withoutPasswords(user));
-    // A group that only lacks a recent change does not differ.
+    // A group that only lacks a recent change counts as having the same user.
     const same = found.filter((one) => isSameUser(compared(merge(one, newest)), compared(newest)));
     if (same.length < offers.length && !users.findInitial(name)) continue;
     users.set(name, isWhole ? newest : passwords.withholdAll(newest));

@@ -1,8 +1,8 @@
 /**
- * Which user a transaction or a client id belongs to (ADR 59). Clients share the names of producer
- * groups and choose their own ids, so these names count only together with the user.
+ * Decides which user a transaction or a client id belongs to (ADR 59). Clients share the names of
+ * producer groups and choose their own ids, so these names count only together with the user.
  *
- * The name of a user is empty if its request was not verified.
+ * The user name is empty if the request was not verified.
  */
 import { isEverPermitted, isOpenToAll, ownedPartOf, topicNeed } from '../../access/mod.ts';
 import {
@@ -23,7 +23,7 @@ export class Owners {
     this.#users = users;
   }
 
-  /** Writes the sender into a half message. A server only passes on the messages of others. */
+  /** Records the sender in a half message, unless the sender is a server that forwards the message. */
   mark(half: PropertyList, userName: string): void {
     if (userName === '') return;
     const user = this.#users.find(userName);
@@ -33,7 +33,7 @@ export class Owners {
     else half.set(PROPERTY.OWNER_TENANT, user.tenant);
   }
 
-  /** A check shows the message to its receiver. */
+  /** Whether the user may get a transaction check, which reveals the message. */
   mayGetCheck(userName: string, half: PropertyLookup): boolean {
     if (isOpenToAll(this.#config, String(brokerRequests.HEART_BEAT.code))) return true;
     const user = this.#users.find(userName);
@@ -42,16 +42,16 @@ export class Owners {
     return !this.#config.authorizationEnabled || isEverPermitted(user, topicNeed(topic, ['pub']));
   }
 
-  /** The guard has checked that the user may send to the topic. */
+  /** Whether the user may end the transaction. The guard has already checked access to the topic. */
   mayEnd(userName: string, half: PropertyLookup): boolean {
     if (userName === '' || this.#owns(userName, half)) return true;
     return this.#users.find(userName)?.userType === 'Super';
   }
 
   /**
-   * Chooses among the users that have the client id to which a reply goes: the first user in the
-   * sender's tenant, or else the only user that can have sent the sender a request through a granted
-   * topic.
+   * Chooses the recipient of a reply among the users that have the target client id. It is the first
+   * user in the sender's tenant, or else the only user that could have sent the request through a
+   * granted topic.
    */
   findRecipient(sender: string, holders: readonly string[]): string | undefined {
     const tenantOf = (name: string) => this.#users.find(name)?.tenant;
@@ -71,7 +71,7 @@ export class Owners {
     return owner?.userStatus !== 'enable' && this.#users.find(userName)?.tenant === tenant;
   }
 
-  /** Both users need a rule for the topic, because a tenant can get a grant that it has not asked for. */
+  /** Whether the users share a granted topic. Both need a rule for it, as a grant can come unasked. */
   #shareTopic(producerName: string, consumerName: string): boolean {
     const [producer, consumer] = [this.#users.find(producerName), this.#users.find(consumerName)];
     // A user without a tenant needs no grant.

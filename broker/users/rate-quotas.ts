@@ -1,9 +1,9 @@
 /**
- * The quotas of messages and bytes for each second, of users and of topics.
+ * Limits the messages and bytes per second of users and of topics.
  *
- * Each limit has a credit that grows with time, up to the amount of one second. A request is served
- * while there is credit, and may overdraw it. So a batch or message above the limit still passes,
- * and the average holds.
+ * Each limit has a credit that grows with time, up to one second's worth. A request is served while
+ * there is credit, and may overdraw it. So a batch or message above the limit still passes, and the
+ * average rate stays within the limit.
  */
 import type { Quota, RATE_QUOTAS } from '../../protocol/bodies/mod.ts';
 import { decodeRecords, Failure } from '../../protocol/mod.ts';
@@ -13,21 +13,23 @@ import type { Users } from './users.ts';
 
 type Rate = (typeof RATE_QUOTAS)[number];
 
-/** What matters of a topic; undefined if the request counts only for its user. */
+/** The topic whose quota applies; undefined if the request counts only for its user. */
 type Limited = { readonly name: string; readonly quota: Quota | undefined } | undefined;
 
 export interface RateQuotaParts {
   readonly clock: Clock;
   readonly users: Pick<Users, 'find'>;
   readonly noteRefusal: NoteRefusal;
-  /** Port to `limits/`: whatever counts for a quota counts for tenants too. */
+  /** The tenants' limits in `limits/`. Everything that counts for a quota counts for them too. */
   readonly tenants: Pick<RateQuotas, 'count' | 'hasCredit' | 'requireCredit'>;
 }
 
-/** Clients and brokers add properties to every message, so only unusually large properties count. */
+/** Property bytes that are not counted, because clients and brokers add properties to every message. */
 const FREE_PROPERTIES_BYTES = 1024;
 
-/** What a send takes from a quota. In a batch, each message gets the properties of the header. */
+/**
+ * The bytes that a send counts against a quota. In a batch, each message has the header's properties.
+ */
 export function sentBytes(bodyBytes: number, propertiesBytes: number, messages = 1): number {
   return bodyBytes + messages * Math.max(0, propertiesBytes - FREE_PROPERTIES_BYTES);
 }
@@ -54,7 +56,7 @@ class Credit {
   }
 }
 
-/** For one direction. */
+/** The quotas for one direction: sending or receiving. */
 export class RateQuotas {
   readonly #parts: RateQuotaParts;
   readonly #direction: 'send' | 'receive';
@@ -95,7 +97,7 @@ export class RateQuotas {
     this.#parts.tenants.count(topic, userName, messages, bytes);
   }
 
-  /** Counts stored messages, only for their user. */
+  /** Counts stored records against the user's quota only. */
   countRecords(userName: string, records: Buffer): void {
     if (!this.limits(userName)) return;
     this.count(undefined, userName, [...decodeRecords(records)].length, records.length);

@@ -4,8 +4,9 @@
  * has a `!` in front.
  *
  * An older broker keeps both texts, and must not accept the encrypted text as the password. It admits
- * only the status `enable`, and changes no user whose password is longer than 256 characters. When it
- * merges equal versions, the lower text wins: so the `!` stays, and a real password replaces the text.
+ * only users with the status `enable`, and changes no user whose password is longer than 256
+ * characters. When it merges equal versions, the text that sorts first wins: so the `!` stays, and a
+ * real password replaces the encrypted text.
  */
 import { isWithheld, makeWithheldPassword } from '../../access/mod.ts';
 import type { StoredUser, UserState } from '../../protocol/bodies/mod.ts';
@@ -16,9 +17,9 @@ import type { KeyFile } from '../keys/key-file.ts';
 const FIELDS = ['password', 'otherPassword'] as const;
 type Field = (typeof FIELDS)[number];
 
-/** No request can set a password of this length. */
+/** Matches an encrypted password, which is longer than any password that a request can set. */
 const ENCRYPTED = new RegExp(`^${PASSWORD_PREFIX}(${KEY_ID}):.{256}`);
-/** Makes an encrypted password that long, and hides the real length of the password. */
+/** Passwords are padded to this length. That hides their length, and makes the result long enough. */
 const PADDED_LENGTH = 160;
 const STATUS_MARK = '!';
 
@@ -50,7 +51,9 @@ export class StoredPasswords {
     return user;
   }
 
-  /** An unchanged password keeps its text from `before`, even if it is unreadable here. */
+  /**
+   * An unchanged password keeps its encrypted text from `before`, even if this broker cannot read it.
+   */
   encrypt(name: string, user: StoredUser, before: StoredUser | undefined): StoredUser {
     const old = before && this.decrypt(name, before);
     return converted(user, (field, plain) => {
@@ -70,12 +73,15 @@ export class StoredPasswords {
     });
   }
 
-  /** For a result of `decrypt`. */
+  /** Whether a result of `decrypt` has a password that is withheld or could not be decrypted. */
   isUnreadable(user: StoredUser): boolean {
     return FIELDS.some((one) => isWithheld(user[one]) || (user[one] ?? '') === this.#unreadable);
   }
 
-  /** For a result of `decrypt`. The versions stay, so an older password ends in other groups too. */
+  /**
+   * Marks the unreadable passwords in a result of `decrypt` as withheld. Their versions are kept, so
+   * older passwords become invalid in other groups too.
+   */
   withhold(user: StoredUser): StoredUser {
     return converted(user, (_, plain) =>
       plain === this.#unreadable ? makeWithheldPassword(this.#runtime.random) : plain,
@@ -116,12 +122,12 @@ export class StoredPasswords {
     const padded = key && withoutPauses(key.decrypt(`${field} ${name}`, bytes));
     if (padded !== undefined) return JSON.parse(padded.toString()) as string;
     this.#warning.raise({ user: name, reason: this.#explain(key ? undefined : id) });
-    // Sorts after real passwords, so the same version from another group replaces it.
+    // This text sorts after real passwords, so the same version from another group replaces it.
     return (this.#unreadable ??= `\uffff${this.#runtime.random.bytes(32).toString('hex')}`);
   }
 }
 
-/** Equal versions mean equal passwords, if the broker has authentication. */
+/** The versions of the passwords. If authentication is on, equal versions mean equal passwords. */
 export function passwordVersionsOf({ versions }: StoredUser): Map<string, number> {
   return new Map(FIELDS.map((field) => [field, versions?.get(field) ?? 0]));
 }
@@ -131,7 +137,7 @@ export function keyIdsOf(stored: StoredUser): string[] {
   return FIELDS.flatMap((field) => stored[field] ?? []).map(keyIdOf);
 }
 
-/** An older broker may have replaced some of the texts. */
+/** Checks both the status and the passwords, because an older broker may have replaced some of them. */
 export function isEncrypted(user: StoredUser): boolean {
   return user.userStatus[0] === STATUS_MARK || hasEncryptedText(user);
 }

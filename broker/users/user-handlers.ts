@@ -57,16 +57,18 @@ type Table = typeof brokerRequests;
 type UserHandlers = Pick<Handlers<Table>, Extract<keyof Table, `AUTH_${string}`> | 'COPY_USERS'>;
 
 interface Change {
-  /** Undefined deletes the user. */
+  /** The changed user; undefined to delete the user. */
   readonly user: StoredUser | undefined;
-  /** The parts that the request sets. Another group may have other values, even if they stay here. */
+  /**
+   * The parts that the request sets, even to their current values: other groups may have other values.
+   */
   readonly named?: readonly string[];
 }
 
 const SUBJECT = 'User:';
 const NAME = /^[\w.@%|+=-]{1,128}$/;
 const USERS_MAX = 10_000;
-/** A user is one entry of a journal record, and a list of all rules must fit a frame. */
+/** Size limits: a user must fit in one journal record, and the list of all rules in one frame. */
 const RULES_BYTES_MAX = { ofUser: 256 * 1024, inAll: 8 * 1024 * 1024 };
 
 export function userHandlers(parts: UserParts): UserHandlers {
@@ -156,7 +158,10 @@ function warnOfIssuer({ config, disk }: UserParts, body: Buffer): { remark?: str
   return reason ? { remark: `${config.brokerName} cannot check its tokens: ${reason}` } : {};
 }
 
-/** Tools send a change to one group after another. It must succeed even if a copy has arrived first. */
+/**
+ * Whether other groups may have copied a change here already. Tools send it to each group in turn, and
+ * the request must still succeed.
+ */
 function mayHaveCopies({ sharing }: UserParts): boolean {
   return sharing.groups.names().length > 0;
 }
@@ -224,7 +229,7 @@ async function save(
   decide: () => Change,
 ): Promise<Record<string, never>> {
   const { clock, config, metadata, sharing, users } = parts;
-  // A copy of this very change may arrive now, and must not cause the request to be refused.
+  // Note the state first: a copy of this same change may arrive now, and must not cause a refusal.
   const atArrival = {
     isBySuper: mayChangeSuperUsers(parts, command),
     isStored: users.stored.has(name),
@@ -236,7 +241,8 @@ async function save(
   requireKeyFile(parts, stored.user, user);
   const initial = stored.user === undefined && stored.deleted === 0 && users.findInitial(name);
   const before = initial ? initialState(initial) : stored;
-  // Anybody may change the users of an open broker. Without versions, no other group takes them.
+  // If authentication is off, anybody can change users. So add no versions, and no other group copies
+  // them.
   const state =
     config.authenticationEnabled && (users.find(name) !== undefined || NAME.test(name))
       ? afterChange(before, user, named, clock.wallMs())
@@ -321,8 +327,8 @@ function changedQuota(quota: Quota | undefined, changes: Quota | undefined): Quo
 }
 
 /**
- * One policy of each type. The added rules for a resource replace its old rules, but not each other:
- * one of them may be a denial.
+ * Merges into one policy per type. The added rules for a resource replace its old rules, but not each
+ * other, because one of them may be a denial.
  */
 function merged(old: readonly Policy[], added: readonly Policy[]): Policy[] {
   const types = new Set([...old, ...added].map(({ policyType }) => policyTypeOf(policyType)));
@@ -332,7 +338,7 @@ function merged(old: readonly Policy[], added: readonly Policy[]): Policy[] {
   }).filter(({ entries }) => entries.length > 0);
 }
 
-/** By resource, in standard spelling. */
+/** The rules of one policy type, by the resource's name in standard spelling. */
 function rulesIn(policies: readonly Policy[], type: string): Map<string, PolicyEntry[]> {
   const entries = policies
     .filter(({ policyType }) => policyTypeOf(policyType) === type)

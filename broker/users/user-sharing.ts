@@ -31,7 +31,7 @@ import { isOlder, isSameUser, merge, withoutEnabling } from './versions.ts';
 
 const PERIOD_MS = 2000;
 const ANSWER_MS = 3000;
-/** How long a silent server may delay a start or a change. The operator waits 2 s for a change. */
+/** How long an unresponsive server may delay a start or a change. The operator's timeout is 2 s. */
 const WAIT_MS = { start: 3000, change: 400 };
 const NONCE_BYTES = 16;
 const NAMES_SHOWN_MAX = 20;
@@ -54,7 +54,7 @@ export interface SharingParts extends ClusterGroupParts {
 interface Source {
   last?: Pick<UserChanges, 'process' | 'position' | 'groupsVersion' | 'hasMore' | 'isNew'>;
   hasFailed: boolean;
-  /** The group has answered the last request, but without its users. */
+  /** Whether the group answered the last request, but refused to give its users. */
   isRefusing?: boolean;
   /** While this group is new: the users of the other group that have parts without versions. */
   readonly older: Map<string, UserState>;
@@ -64,13 +64,13 @@ export class UserSharing {
   readonly groups: KnownGroups;
   readonly #parts: SharingParts;
   readonly #sources = new Map<string, Source>();
-  /** Positions in the list of changes are valid only for one process. */
+  /** Identifies this process, because positions in the list of changes are valid only within it. */
   #process: string | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
-  /** Several groups have refused in the last round, so the neighbours might not pass on a change. */
+  /** Whether to ask all groups, because several refused in the last round and may block a change. */
   #asksAll = false;
-  /** Passwords were not stored, because there is no key file. */
+  /** Whether fetched passwords were dropped because there is no key file. */
   #hasDroppedPasswords = false;
   readonly #isOn: boolean;
 
@@ -82,11 +82,11 @@ export class UserSharing {
     this.#isOn = config.authenticationEnabled && users.hasServerUser;
     if (!this.#isOn) this.groups.isNew = false;
     else if (parts.hasEmptyLog && isEmpty) this.groups.isNew = true;
-    // The journal may undo what a slave has fetched.
+    // Fetch everything again, because the journal may have undone what this slave had fetched.
     users.onJournalChange = () => this.#sources.clear();
   }
 
-  /** The keys of the passwords here and in other groups. */
+  /** The ids of the keys that encrypt passwords, in this group and in other groups. */
   get keyIds(): string[] {
     return [...this.#parts.users.keyIds, ...this.groups.keyIds].filter((id) => id !== NO_KEY);
   }
@@ -141,7 +141,7 @@ export class UserSharing {
       keyId: path === '' ? users.keyIds.find((id) => id !== NO_KEY) : current?.id,
       process,
     };
-    // After a rollback, only the status keeps the asker from taking an encrypted text for the password.
+    // An asker that was rolled back may take encrypted text for a password, so do not enable its users.
     if (asked.knowsKeys !== true && this.keyIds.length > 0) {
       changes.states = new Map(
         Array.from(changes.states, ([name, state]) => [name, withoutEnabling(state)]),
@@ -267,7 +267,7 @@ export class UserSharing {
 
   #storable(group: string, { states }: UserChanges): [string, UserState][] {
     const { runtime, users } = this.#parts;
-    // Only an older broker passes on the form on disk.
+    // Skip users that are still encrypted. Only an older broker sends them in that form.
     const plain = [...states].filter(([, { user }]) => !(user && isEncrypted(user)));
     const reason = this.findKeyRefusal();
     if (reason === undefined || plain.length === 0) return plain;
@@ -289,13 +289,13 @@ export class UserSharing {
     this.#sources.clear();
   }
 
-  /** The first key encrypts. There is a second key while the password of the servers changes. */
+  /** The first key encrypts. There is a second key while the servers' password is being changed. */
   #keys(nonce: string): Buffer[] {
     const { config, users } = this.#parts;
     return users.brokerPasswords().map((password) => keyOf(password, config, nonce));
   }
 
-  /** The next round tries again. All groups fetch the same users, so a bug must not end them. */
+  /** Ignores an error, as the next round retries. A bug is only reported: it would hit every group. */
   readonly #passOver = (error: unknown): undefined => {
     if (EXPECTED_ERRORS.some((kind) => error instanceof kind)) return;
     this.#parts.runtime.internalErrors.contain('fetch users', error);

@@ -1,6 +1,6 @@
 /**
- * The users of a broker group with their access rules, stored in `gantry-users.json`. The tables have
- * the form on disk, so a broker keeps and passes on even those passwords that it cannot decrypt.
+ * The users of a broker group with their access rules, stored in `gantry-users.json`. The tables hold
+ * users in their on-disk form, so a broker keeps and passes on even passwords that it cannot decrypt.
  */
 import {
   type ConfiguredUsers,
@@ -35,14 +35,14 @@ import { keyIdsOf, type StoredPasswords } from './stored-passwords.ts';
 
 /** An answer to another group ends after this many bytes. */
 const PAGE_BYTES = 256 * 1024;
-/** Precedes the key of a tenant or grant in the list of changes. No name of a user has it. */
+/** Prefix of tenant and grant keys in the list of changes. No user name contains this character. */
 const TENANT_MARK = '\0';
 
 export class Users {
   isUnsaved = false;
   /** Called when the journal has changed an entry. */
   onJournalChange = (): void => undefined;
-  /** Called when the last password with this key changes or goes. */
+  /** Called when no stored password is encrypted with this key any more. */
   onKeyLeft = (_id: string): void => undefined;
   readonly tenants: Tenants = new Tenants((key) => {
     this.isUnsaved = true;
@@ -63,7 +63,7 @@ export class Users {
     ),
   };
   readonly passwords: StoredPasswords;
-  /** The keys of the passwords in the file, and in its fallback copy. */
+  /** The ids of the keys that the saved file uses, and that its fallback copy uses. */
   savedKeyIds: readonly (readonly string[])[] = [];
   readonly #namesByKey = new Map<string, Set<string>>();
   readonly #configured: ConfiguredUsers;
@@ -80,7 +80,7 @@ export class Users {
     this.#configured = configured;
   }
 
-  /** The keys of the stored passwords, sorted. */
+  /** The ids of the keys that encrypt the stored passwords, sorted. */
   get keyIds(): readonly string[] {
     return [...this.#namesByKey.keys()].sort();
   }
@@ -94,40 +94,45 @@ export class Users {
     return this.#stored;
   }
 
-  /** Also false if the options have only the identity of a proxy, as in local mode. */
+  /**
+   * Whether the options define the servers' user. A proxy's identity alone (local mode) is not enough.
+   */
   get hasServerUser(): boolean {
     return this.#configured.find(this.#configured.own?.accessKey ?? '')?.role === 'any';
   }
 
-  /** A new object after each change of the user or of its tenant. */
+  /** Returns a new object after each change of the user or of its tenant. */
   find(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
     const stored = configured?.fixedBy === undefined ? this.#findDecrypted(name) : undefined;
     if (stored?.tenant === undefined) return stored ?? configured;
     let user = this.#bounded.get(stored);
     if (user === undefined) {
-      // Another group may have made the user Super while the user joined the tenant here.
+      // A tenant's user is always Normal, even if another group has made the user Super at the same
+      // time.
       user = { ...stored, userType: 'Normal', bounds: this.tenants.all.get(stored.tenant) };
       this.#bounded.set(stored, user);
     }
     return user;
   }
 
-  /** The user of `initAuthenticationUser`, which counts until a user of that name is stored. */
+  /** The user from `initAuthenticationUser`. It is valid until a user of that name is stored. */
   findInitial(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
     return configured?.fixedBy === undefined ? configured : undefined;
   }
 
-  /** Checks the signature itself, because authentication may be off or may only log. */
+  /**
+   * The user who signed the request. Verifies the signature, as authentication may be off or only log.
+   */
   findSigner(command: Command): KnownUser | undefined {
     const user = this.find(command.fields[ACCESS_KEY] ?? '');
     return passwordsOf(user).some((one) => isSignedWith(command, one)) ? user : undefined;
   }
 
-  /** RocketMQ's set-up in which only the proxies check users, and have no identity of their own. */
+  /** Whether anybody may read passwords: RocketMQ's setup where only anonymous proxies check users. */
   tellsPasswordsToAll(config: BrokerConfig): boolean {
-    // A setting that cannot be read is not absent.
+    // Check the options themselves: credentials that cannot be read still count as configured.
     if (config.innerClientAuthenticationCredentials || config.serverUserPath) return false;
     const { authenticationEnabled, initAuthenticationUser } = config;
     const hasUser = initAuthenticationUser !== '' && [...this.#configured.names()].length > 0;
@@ -139,7 +144,10 @@ export class Users {
     return this.#configured.own !== undefined || this.tellsPasswordsToAll(config);
   }
 
-  /** Proxies need passwords to check signatures. Without a user of the servers, they have no role. */
+  /**
+   * Whether the caller may get the user's password. Proxies need passwords to check signatures. Proxies
+   * have no role if the servers' user is not configured.
+   */
   tellsPassword(config: BrokerConfig, user: KnownUser, command: Command): boolean {
     if (user.role !== undefined) return false;
     const caller = this.findSigner(command);
@@ -151,7 +159,7 @@ export class Users {
 
   /**
    * Throws if a password cannot be decrypted, unless the caller accepts a withheld password. The
-   * operator gets no password, and sets it again.
+   * operator instead gets the user without a password, and sets the password again.
    */
   passwordsFor(command: Command, name: string, user: KnownUser, mayWithhold = false): UserInfo {
     const stored = this.#stored.get(name);
@@ -162,7 +170,7 @@ export class Users {
     throw new Failure('ServiceNotAvailable', `Cannot read the password of ${name}: ${reason}`);
   }
 
-  /** Sorted. */
+  /** The names of all configured and stored users, sorted. */
   names(): string[] {
     return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();
   }
@@ -188,7 +196,7 @@ export class Users {
     }
   }
 
-  /** Returns whether the user has got the current key now. */
+  /** Re-encrypts the user's passwords with the current key. Returns whether that changed anything. */
   encryptAgain(name: string): boolean {
     const stored = this.#stored.get(name);
     return this.tables.users.set(name, stored && this.passwords.encryptAgain(name, stored));
@@ -225,11 +233,13 @@ export class Users {
     for (const [key, entry] of tenants ?? []) tables.tenants.set(key, entry);
     for (const [name, user] of users) tables.users.set(name, user);
     this.savedKeyIds = [this.keyIds];
-    // The fallback copy may have plain text or an older key.
+    // Save again if there is a key file, because the fallback copy may have plain text or an older key.
     this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
   }
 
-  /** The former version becomes the fallback copy. If it has another key, a second save replaces it. */
+  /**
+   * A save makes the old file the fallback copy. If that used another key, a second save replaces it.
+   */
   saving(): () => void {
     const { keyIds } = this;
     return () => {
@@ -241,7 +251,7 @@ export class Users {
 
   toBody(): UserTable {
     const { brokerGroups, deletedUsers, tenants } = this.tables;
-    // Copies, because a save takes several turns, and a user must not be saved without its deletion.
+    // Copy the maps: a save takes several turns, and users and deletions must stay consistent.
     return {
       brokerGroups: brokerGroups.entries,
       deletedUsers: new Map(deletedUsers.entries),

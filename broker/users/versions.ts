@@ -1,9 +1,9 @@
 /**
- * Merges what two broker groups know about a user. Pure.
+ * Pure functions that merge what two broker groups know about a user.
  *
- * A user consists of parts: each setting, each quota, and the rules for each resource. Each part has
- * a version, and the higher one wins. A version without a value says that the part was removed. A
- * part without a version was stored by an older or an open broker, and stays in its group.
+ * A user consists of parts: each setting, each quota, and the rules for each resource. Each part has a
+ * version, and the higher version wins. A version without a value means that the part was removed. A
+ * part without a version was stored by an older broker or without authentication, and is not shared.
  */
 import { isWithheld } from '../../access/mod.ts';
 import {
@@ -15,11 +15,11 @@ import {
 
 type Parts = Map<string, unknown>;
 
-/** A part without a value. The user exists if its version is higher than that of the deletion. */
+/** A part that marks the creation. The user exists if this part is newer than the user's deletion. */
 const CREATED = 'created';
-/** The version of a value from `initAuthenticationUser`. It replaces no stored value. */
+/** The version of a value from `initAuthenticationUser`. It never replaces a stored value. */
 const INITIAL = 0;
-/** An older broker drops the values of these and keeps their versions, so a value wins a tie. */
+/** An older broker drops these values but keeps their versions. So at equal versions, a value wins. */
 const NEWER_SETTINGS = ['certificateSubject', 'isTenantAdmin', 'tenant', 'tokenSubject'] as const;
 const SETTINGS = [
   'otherPassword',
@@ -28,7 +28,7 @@ const SETTINGS = [
   'userType',
   ...NEWER_SETTINGS,
 ] as const;
-/** For the names of a user's removed rules: twice what its rules may take. The oldest are dropped. */
+/** Limit for the names of a user's removed rules: twice the limit for rules. The oldest are dropped. */
 const REMOVED_BYTES_MAX = 512 * 1024;
 
 /** The state after a request. `named` parts get a new version even if their values stay. */
@@ -39,7 +39,7 @@ export function afterChange(
   nowMs: number,
 ): UserState {
   const versions = new Map(before.user?.versions);
-  // Higher than all that this broker has seen, whatever the clocks say.
+  // The new version exceeds all versions that this broker has seen, even if clocks differ.
   let version = Math.max(Math.floor(nowMs), before.deleted + 1);
   for (const seen of versions.values()) version = Math.max(version, seen + 1);
   if (user === undefined) return { deleted: version + 1 };
@@ -113,7 +113,7 @@ export function hasHadRules({ versions }: StoredUser): boolean {
   return [...(versions?.keys() ?? [])].some(isRule);
 }
 
-/** Whether a part of the user has no version. */
+/** Whether any part of the user has no version. */
 export function isOlder(user: StoredUser): boolean {
   return [CREATED, ...partNames(user)].some((part) => user.versions?.has(part) !== true);
 }
@@ -125,7 +125,7 @@ export function isSameUser(one: StoredUser | undefined, other: StoredUser | unde
   return names.every((part) => textOf(left, part) === textOf(right, part));
 }
 
-/** A change in a group that has missed the deletion does not bring the user back. */
+/** Applies a deletion. A later change in a group that missed the deletion does not revive the user. */
 function afterDeletion(user: StoredUser | undefined, deleted: number): StoredUser | undefined {
   if (user === undefined || deleted === 0) return user;
   if (createdOf(user) <= deleted) return undefined;

@@ -11,7 +11,7 @@ import { alterSyncStateSet, laggingMaxOf, safetyOf, withConfirmOffset } from './
 
 export const UNKNOWN_GROUP = 'Broker metadata is not existed';
 
-/** A group without replicas is not stored. */
+/** The state of a group without replicas. Such a group is not stored. */
 export const NO_GROUP: Omit<BrokerGroup, 'brokerName'> = {
   clusterName: '',
   nextBrokerId: 1,
@@ -143,7 +143,7 @@ function assertChange(before: BrokerGroup, group: BrokerGroup): void {
   assert(!eligible.some((id) => syncStateSet.includes(id)), 'eligible brokers outside the set');
 }
 
-/** The best first: the newest epoch, the longest log, the lowest priority number. */
+/** Sorts the best first: by newest epoch, then longest log, then lowest priority number. */
 export function byProgress(one: Candidate, other: Candidate): number {
   return (
     other.epoch - one.epoch ||
@@ -154,9 +154,9 @@ export function byProgress(one: Candidate, other: Candidate): number {
 }
 
 /**
- * The master that a command names. Raft logs may still contain commands of version 0.1, which list all
- * live brokers instead. For such a command, members of the SyncStateSet come first, and the present
- * master may stay.
+ * Returns the master that a command names. Raft logs may still contain commands of version 0.1, which
+ * list all live brokers instead. For those commands, members of the SyncStateSet are preferred, and the
+ * current master may stay.
  */
 function masterNamedBy(command: Command<'elect-master'>, group: BrokerGroup): number | undefined {
   const { brokerId, candidates, hasRestarted = false, isDesignated, mayBeUnclean } = command;

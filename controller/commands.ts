@@ -8,7 +8,7 @@
  */
 import type { GroupEvent } from '../protocol/bodies/mod.ts';
 
-/** The log that a broker had before it got its id. The controllers do not know that log's history. */
+/** The log that a broker already had when it got its id. The controllers do not know its history. */
 export interface EarlierLog extends Pick<Candidate, 'epoch' | 'maxOffset'> {
   /** The number of brokers that the group had, if the broker's store remembers it. A backup does not. */
   readonly groupSize?: number | undefined;
@@ -18,10 +18,12 @@ export interface Replica {
   readonly address: string;
   /** Distinguishes a repeated request for an id from another broker's request for the same id. */
   readonly checkCode: string;
-  /** The process that registered last. An earlier process, or one on a copied store, has another id. */
+  /** Identifies the process that registered last. A restart or a copied store gives another id. */
   readonly startId?: string | undefined;
   readonly earlierLog?: EarlierLog | undefined;
-  /** A new store has asked for an id at this address, and the replica has not registered since. */
+  /**
+   * Set if a new store has asked for an id at this address, and this replica has not registered since.
+   */
   readonly isReplaced?: true | undefined;
 }
 
@@ -29,18 +31,22 @@ export interface Replica {
 export interface Safety {
   /** Brokers outside the SyncStateSet that still have every confirmed record. */
   readonly eligible: readonly number[];
-  /** The copies that the master needs for an acknowledgement; 0 if it waits for no replica. */
+  /** Number of copies that the master needs to acknowledge a send; 0 if it waits for no replica. */
   readonly requiredCopies: number;
   /** How many of the in-sync or eligible brokers may lack a confirmed record: see `fencing.ts`. */
   readonly laggingMax?: number | undefined;
   readonly masterStartId?: string | undefined;
-  /** The master has the best log that is left, but that log may have been behind. */
+  /** Whether the master may lack confirmed records, although it has the best remaining log. */
   readonly mayLackTail?: boolean | undefined;
-  /** At least this much was confirmed when the term ended. A restarted controller has no other source. */
+  /** A lower bound of the confirm offset when the term ended. A restarted controller needs it. */
   readonly confirmOffset?: number;
-  /** The last master epoch that was allowed to begin without all confirmed records. */
+  /**
+   * The last master epoch that was allowed to begin although confirmed records may have been missing.
+   */
   readonly lossEpoch: number;
-  /** Nothing is confirmed yet, and a broker with a better log than the master's may still come. */
+  /**
+   * Whether nothing is confirmed yet, so that a broker with a better log may still replace the master.
+   */
   readonly isBlank: boolean;
 }
 
@@ -50,16 +56,18 @@ export interface BrokerGroup {
   readonly nextBrokerId: number;
   readonly replicas: ReadonlyMap<number, Replica>;
   readonly masterId: number | undefined;
-  /** The master whose term ended last without a successor. */
+  /** The last master whose term ended without a successor. */
   readonly lastMasterId?: number;
   /** Grows with each election. */
   readonly masterEpoch: number;
   /** The members have every acknowledged message, except for up to `laggingMax` members. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
-  /** Valid only for the set epoch that it names: a controller of version 0.1 does not update it. */
+  /**
+   * Valid only if its `syncStateSetEpoch` is current: a controller of version 0.1 does not update it.
+   */
   readonly safety?: Safety & { readonly syncStateSetEpoch: number };
-  /** The oldest comes first. `election-history.ts` has the rules. */
+  /** Past changes, oldest first. `election-history.ts` has the rules. */
   readonly history?: readonly GroupEvent[];
 }
 
@@ -103,7 +111,7 @@ interface Fields {
      */
     readonly hasRestarted?: boolean;
     readonly safety?: Safety;
-    /** For `Safety`, if the term ends without a successor. */
+    /** Stored in `Safety` if the term ends without a successor. */
     readonly confirmOffset?: number | undefined;
   };
   'apply-broker-id': Pick<Replica, 'checkCode' | 'earlierLog'> & {
@@ -125,6 +133,6 @@ export interface Candidate {
   /** The newest master epoch in its log. */
   readonly epoch: number;
   readonly maxOffset: number;
-  /** The lower, the better. */
+  /** The broker with the lower number is preferred. */
   readonly priority: number;
 }

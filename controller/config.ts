@@ -26,7 +26,7 @@ import { type Disk, parseAddress } from '../runtime/mod.ts';
 export const STATE_FILE = 'controller.state';
 const HOUR_MS = 3_600_000;
 
-/** A file for RocketMQ's jRaft controllers names the group with other keys. Both types use our Raft. */
+/** RocketMQ's jRaft controllers use other keys for the Raft group. Gantry uses its own Raft for both. */
 const type = oneOf(['DLedger', 'jRaft'], {
   fallback: 'DLedger',
   doc: 'Which keys name the group: `controllerDLeger…` or `jRaft…`.',
@@ -137,7 +137,7 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
   },
 };
 
-/** Each message of Raft needs the peers, and they seldom change. */
+/** Caches the parsed peers, because each Raft message needs them and they seldom change. */
 const parsedPeers = new WeakMap<ControllerConfig, { text: string; peers: readonly Member[] }>();
 
 export function peersOf(config: ControllerConfig): readonly Member[] {
@@ -154,9 +154,9 @@ export function findOwnPeer(config: ControllerConfig): Member | undefined {
 }
 
 /**
- * The folder of a controller's state if none is configured. RocketMQ's files put several controllers
- * on one machine without naming folders for them; each then gets a subfolder with its id. State that
- * already exists stays where it is.
+ * The default folder for a controller's state. RocketMQ's sample files put several controllers on one
+ * machine without naming folders; then each controller gets a subfolder with its id. Existing state is
+ * not moved.
  */
 export function defaultStateFolder(disk: Pick<Disk, 'exists'>, config: ControllerConfig): string {
   const { controllerStorePath: folder, controllerDLegerSelfId: ownId } = config;
@@ -189,7 +189,9 @@ function orJraft(plain: string, part: 'peers' | 'selfId') {
   return { says: `\`${plain}\`, or what the keys \`jRaft…\` say`, of };
 }
 
-/** Controllers that disagree about their group could each elect a master. */
+/**
+ * Checks the jRaft keys, because controllers that disagree about their group could each elect a master.
+ */
 function findJraftMistake(config: ControllerConfig): string | undefined {
   if (config.controllerType !== 'jRaft') return undefined;
   const { isWhole, peers, selfId } = jraftGroup((key) => config[key]);

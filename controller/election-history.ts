@@ -1,11 +1,11 @@
 /**
  * The last changes of a broker group's master and SyncStateSet. They are part of the replicated state,
- * so they survive restarts and changes of the leader, but no decision depends on them.
+ * so they survive restarts and changes of the leader. No decision depends on them.
  *
- * Controllers of version 0.1 ignore the cause of a command and keep a saved history unchanged, so the
+ * Controllers of version 0.1 ignore the cause of a command and leave a saved history unchanged, so the
  * history has gaps for the time in which they ran.
  *
- * Bound: `EVENTS_MAX` changes of the master and as many of the set, for each group.
+ * Each group keeps `EVENTS_MAX` changes of the master, and as many changes of the SyncStateSet.
  */
 import type { GroupEvent } from '../protocol/bodies/mod.ts';
 import type { BrokerGroup, Cause } from './commands.ts';
@@ -18,7 +18,7 @@ export const FENCING_MS = 1500;
 /** Why an election is held. */
 export interface Occasion {
   readonly why: Exclude<keyof typeof REASONS, 'first' | 'noMaster' | 'fellBehind' | 'replicaLost'>;
-  /** The broker that is wanted as master; otherwise the broker that has asked or has registered. */
+  /** The broker that should become master, or else the broker whose request caused the election. */
   readonly brokerId?: number | undefined;
   /** The state of the group when that broker was chosen. */
   readonly seen?: Pick<BrokerGroup, 'masterEpoch'>;
@@ -31,7 +31,7 @@ export interface Occasion {
 
 export function causeOf(group: BrokerGroup, { why }: Occasion, timestamp: number): Cause {
   if (why === 'forced') return { timestamp, kind: 'forcedElection', reason: REASONS.forced };
-  // Without a master there is no hand-over and no loss, whatever has started the election.
+  // If the group has no master, report that as the reason, whatever has started the election.
   const vacancy = group.masterEpoch === 0 ? REASONS.first : REASONS.noMaster;
   if (group.masterId === undefined) return { timestamp, reason: vacancy };
   return { timestamp, kind: why === 'requested' ? 'handedOver' : 'elected', reason: REASONS[why] };
@@ -59,7 +59,7 @@ export function withEvents(before: BrokerGroup, after: BrokerGroup, cause: Cause
   const all = [...(before.history ?? []), ...eventsOf(before, after, cause)];
   const [lost, elected] = all.slice(-2);
   if (laggingMaxOf(before) > 0 && lost?.kind === 'masterLost' && elected?.kind === 'elected') {
-    // The term has ended only to fence the brokers, so people see one election.
+    // If the term ended only to fence the brokers, show both events as one election.
     const isOne = elected.timestamp - lost.timestamp < FENCING_MS;
     if (isOne) all.splice(-2, 2, { ...elected, reason: lost.reason });
   }

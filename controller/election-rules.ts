@@ -1,7 +1,7 @@
 /**
- * Which broker may become the master: one that has every confirmed record. If that is not certain,
- * the group waits for more brokers or for a person. `decide` is the rule of every election. All
- * functions are pure, and only the leading controller calls them.
+ * Decides which broker may become the master: a broker that has every confirmed record. If no broker
+ * certainly has them, the group waits for more brokers or for a person. Every election uses `decide`.
+ * All functions are pure, and only the leading controller calls them.
  */
 
 import { Failure, UNKNOWN_EPOCHS } from '../protocol/mod.ts';
@@ -12,9 +12,9 @@ import { type Brokers, isKnownBehind, markLagging, mayConfirm } from './fencing.
 import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
 import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
 
-/** How long controllers without a history wait for brokers, if no number of logs gives certainty. */
+/** How long controllers without a history wait for more brokers, if the known logs leave doubt. */
 const LISTEN_MS = 3000;
-/** How long such controllers wait for more brokers with a log, before they begin with too few logs. */
+/** How long controllers without a history wait if too few brokers with a log have appeared. */
 const TOO_FEW_LOGS_MS = 10_000;
 
 /** How long restarted replicas wait for a last master that replicated asynchronously. */
@@ -29,7 +29,7 @@ const BEHIND =
 const CHANGED = 'Cannot force the election: the group has had another one since the preview';
 
 export interface Situation extends Brokers {
-  /** How long the group has needed a master. */
+  /** How long the group has been waiting for a master. */
   readonly waitedMs: number;
   /** The end of the confirmed records, if the last master could still report it. */
   readonly confirmed?: Pick<Heartbeat, 'confirmOffset' | 'epoch'> | undefined;
@@ -41,7 +41,7 @@ export interface Choice {
   readonly acceptsLoss: boolean;
 }
 
-/** The next master, or why there is none. With `mayBeUnclean`, any master is better than none. */
+/** Returns the next master, or why there is none. `mayBeUnclean` accepts any master rather than none. */
 export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean) {
   const { why, brokerId, seen } = occasion;
   if (keepsMaster(now, occasion)) {
@@ -72,7 +72,10 @@ export function wantsNewEpoch(group: BrokerGroup, { minEpoch = 0 }: Heartbeat): 
   return minEpoch > group.masterEpoch;
 }
 
-/** Without a history the master may lack records, so any broker may win when it asks for a new epoch. */
+/**
+ * Whether only the named broker may win. In a blank group, any broker may win a request for a new
+ * epoch, because the master may lack records.
+ */
 function namesBroker(group: BrokerGroup, { why }: Occasion): boolean {
   if (why === 'newEpoch') return !safetyOf(group).isBlank;
   return ['requested', 'stalled', 'forced'].includes(why);
@@ -95,7 +98,10 @@ export function endsTerm(group: BrokerGroup, registeredId: number): boolean {
   return group.masterId !== undefined && isBlank && earlierLog !== undefined;
 }
 
-/** `stalled-masters.ts` names only complete brokers, and a person may force any broker. */
+/**
+ * Whether a named broker may be elected. Only requested elections need a check: `stalled-masters.ts`
+ * names only complete brokers, and a person may force any broker.
+ */
 function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion): boolean {
   const { group, alive } = now;
   if (occasion.why !== 'requested' || isNew(group)) return true;
@@ -105,14 +111,20 @@ function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion)
   return isWhole && completeReplicas(group).includes(brokerId);
 }
 
-/** A master that hands over has waited for its successor, and confirms nothing without the successor. */
+/**
+ * Whether the asker is the current master. A master that hands over is trusted: it has waited for its
+ * successor, and confirms nothing without the successor.
+ */
 function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
   const isSameEpoch = asker?.masterEpoch === group.masterEpoch && group.masterId !== undefined;
   // Version 0.1 did not record which process it elected.
   return isSameEpoch && asker.startId === (safetyOf(group).masterStartId ?? asker.startId);
 }
 
-/** RocketMQ's brokers ask before their first heartbeat, and do not say that they have restarted. */
+/**
+ * Adds the asking RocketMQ broker to the live brokers, marked as restarted. RocketMQ's brokers ask
+ * before their first heartbeat, and do not report a restart.
+ */
 function withJavaBroker({ group, alive }: Situation, { why, brokerId }: Occasion) {
   const replica = group.replicas.get(brokerId ?? Number.NaN);
   const hasStarted = why === 'restarted' || (group.masterEpoch === 0 && alive.length === 0);
@@ -124,7 +136,7 @@ function withJavaBroker({ group, alive }: Situation, { why, brokerId }: Occasion
   return [...alive.filter((it) => it !== heard), { ...broker, logState: 'restarted' as const }];
 }
 
-/** A broker that surely has every confirmed record, or why none is known yet. */
+/** Returns a broker that certainly has every confirmed record, or the reason why none is known yet. */
 export function chooseSafely(situation: Situation): Heartbeat | string {
   const { group } = situation;
   if (safetyOf(group).isBlank) return withoutHistory(situation);
@@ -134,7 +146,7 @@ export function chooseSafely(situation: Situation): Heartbeat | string {
   // Among the brokers that have caught up, a broker with all its tables can serve sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
   const best = certain ?? chooseRestarted({ ...situation, alive }, candidates);
-  // Trust a proof more than a confirm offset, which includes what a broker stored while it ran alone.
+  // Check the confirm offset only if nothing proves the log: it includes what a broker stored alone.
   const isUnproven = typeof best !== 'string' && best.logState === 'mayLackTail';
   return isUnproven && isKnownBehind(situation, best) ? BEHIND : best;
 }
@@ -161,12 +173,12 @@ function chooseRestarted(situation: Situation, candidates: Heartbeat[]): Heartbe
   const hasIntactLog =
     safetyOf(group).requiredCopies === 0 ||
     candidates.some(({ logState }) => logState === 'restarted');
-  // An old copy of a store loses against a second complete broker, or lacks confirmed records.
+  // Rule out an old copy of a store: compare with a second broker, or with the confirm offset.
   const { requiredCopies } = best;
   const isNoOldCopy =
     candidates.length >= Math.min(2, requiredCopies) ||
     (best.epoch === confirmed?.epoch && best.maxOffset >= confirmed.confirmOffset);
-  // A master needs this many brokers anyway.
+  // Waiting for `requiredCopies` brokers costs nothing, because a master needs that many anyway.
   const isEnough = hasIntactLog && isNoOldCopy && alive.length >= requiredCopies;
   if (missing.length > 0 && !isEnough) {
     return `The live brokers may lack messages: waiting for broker ${missing.join(' or ')}`;
@@ -179,14 +191,14 @@ function findLongest(best: Heartbeat, candidates: Heartbeat[], alive: readonly H
   const longer = alive.filter((it) => it.epoch === best.epoch && it.maxOffset > best.maxOffset);
   const ranked = chooseBest(longer) ?? best;
   if (candidates.some((it) => it.logState === 'restarted' && it.epoch >= 0)) return ranked;
-  // Each candidate had all confirmed records. So a longer log has lost fewer, even without its epochs.
+  // Each candidate once had all confirmed records, so a longer log lost fewer, even if it lacks epochs.
   const unranked = candidates.filter((it) => it.epoch < 0 && it.maxOffset > ranked.maxOffset);
   return chooseBest(unranked) ?? ranked;
 }
 
 /**
- * With `Async`, only the last master surely has all messages. If that master ran version 0.1, only its
- * tables show what was deleted.
+ * Prefers the last master if it replicated asynchronously, because only it certainly has all messages.
+ * If that master ran version 0.1, only its tables show what was deleted.
  */
 function preferLastMaster(situation: Situation, best: Heartbeat): Heartbeat | string {
   const { group, alive, waitedMs } = situation;
@@ -207,9 +219,10 @@ function mayReturn({ group, alive }: Situation, id: number): boolean {
  * record is on `requiredCopies` brokers, which is a majority unless it is 1. So among that many brokers
  * with intact logs, one has all confirmed records.
  *
- * A restored backup is only one log, and an operator starts more brokers only when there is a master.
- * So after a while the best of too few logs wins. The group then stays blank: until it has enough
- * replicas to confirm a record, each further log causes a new election.
+ * A restored backup gives only one log, and the operator starts more brokers only when there is a
+ * master. So after a while, the best log wins even if there are too few logs. The group then stays
+ * blank: until it has enough replicas to confirm a record, each further broker with a log causes a new
+ * election.
  */
 function withoutHistory(situation: Situation): Heartbeat | string {
   const { group, alive, waitedMs } = situation;
@@ -219,11 +232,11 @@ function withoutHistory(situation: Situation): Heartbeat | string {
   // While all logs are empty, a new epoch goes to the master that has asked for it.
   const master = alive.find(({ brokerId }) => brokerId === group.masterId);
   if (master?.minEpoch !== undefined && alive.every((it) => it.maxOffset === 0)) return master;
-  // A log without epochs has never been in a group with elections.
+  // Do not wait if the best log has no epochs: it has never been in a group with elections.
   if (logs.length > 0 && best.epoch >= 0 && waitedMs < listenMsOf(situation, best)) {
     return 'The controllers have no history of this group: waiting for more brokers with a log';
   }
-  // If a master has kept running, its log has grown since it got its id.
+  // Use the current heartbeats: if a master kept running, its log has grown since it got its id.
   const present = (log: Heartbeat) => alive.find((it) => it.brokerId === log.brokerId) ?? log;
   return logs.map(present).find((it) => it.isMaster && it.epoch === best.epoch) ?? present(best);
 }
@@ -237,7 +250,7 @@ function earlierLogsOf({ replicas }: BrokerGroup, alive: readonly Heartbeat[]): 
 }
 
 function listenMsOf({ group, alive }: Situation, { requiredCopies }: Heartbeat): number {
-  // A log that is ranked without its epochs does not show that the other logs are complete.
+  // Ignore logs without epochs, because they cannot show that the other logs are complete.
   const logs = earlierLogsOf(group, alive).filter(({ epoch }) => epoch >= 0);
   // If `requiredCopies` is a majority, the group cannot have more brokers than this.
   const areAllThere = requiredCopies > 1 && alive.length >= 2 * requiredCopies - 1;
@@ -249,9 +262,10 @@ function listenMsOf({ group, alive }: Situation, { requiredCopies }: Heartbeat):
 }
 
 /**
- * A master that was chosen among too few logs may lack confirmed records, and a broker that has those
- * records does not follow it. So the master gets a set that can confirm only when all brokers follow.
- * The stores know the number of brokers. A backup does not, and need not wait: a person has chosen it.
+ * Returns why a blank group must not get this SyncStateSet yet. A master that was chosen among too few
+ * logs may lack confirmed records, and a broker that has those records will not follow it. So the
+ * master may confirm only when all brokers follow. The stores remember the number of brokers. A backup
+ * does not, and need not wait, because a person has chosen it.
  */
 export function findReasonToWait(group: BrokerGroup, setSize: number, requiredCopies = 0) {
   const sizes = Array.from(group.replicas.values(), (it) => it.earlierLog?.groupSize ?? 0);
@@ -261,11 +275,11 @@ export function findReasonToWait(group: BrokerGroup, setSize: number, requiredCo
   return `The controllers have no history of this group, and a missing broker may have more messages: start all ${size} brokers, or see \`gantry admin broker force-election\``;
 }
 
-/** Whether the brokers have a newer state than the controllers. The old state then counts as lost. */
+/** Whether the brokers have a newer state than the controllers, whose state then counts as lost. */
 export function isOutdated({ group, alive }: Situation): boolean {
   const { masterEpoch, masterId, replicas, syncStateSetEpoch } = group;
   const { isBlank, requiredCopies } = safetyOf(group);
-  // RocketMQ's brokers would not ask for their ids again.
+  // Never with RocketMQ's brokers, because they would not ask for their ids again.
   if (isBlank || [...replicas.values()].some((it) => !it.startId && !it.isReplaced)) return false;
   const master = alive.find((it) => it.brokerId === masterId);
   const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
@@ -276,20 +290,23 @@ export function isOutdated({ group, alive }: Situation): boolean {
       (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
       ((it.seenMasterEpoch ?? 0) >= masterEpoch && (it.seenSetEpoch ?? 0) > syncStateSetEpoch),
   );
-  // A store from elsewhere may have any epoch, so it is ignored if the group works.
+  // If enough brokers agree with the controllers, ignore the others: a foreign store may have any
+  // epoch.
   const agreeing = alive.filter(
     (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch && !later.includes(it),
   );
   if (agreeing.length >= Math.max(1, requiredCopies)) return false;
   const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
-  // A foreign store gets no role. So a single broker without a role counts only if none disagrees.
+  // A foreign store gets no role. So believe a broker without a role only if no broker disagrees.
   const believed = later.filter(
     (it) => agreeing.length === 0 || it.isMaster || it.logState === 'complete',
   );
   return isMajority || believed.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
 }
 
-/** The command that applies the choice to the group. Without a choice, it ends the master's term. */
+/**
+ * Builds the command that applies `choice`. If there is no choice, the command ends the master's term.
+ */
 export function commandFor(now: Situation, choice: Choice | undefined, cause: Cause) {
   const { alive, confirmedByDead, group } = now;
   const command = { kind: 'elect-master', brokerName: group.brokerName, ...NOBODY, cause } as const;
@@ -297,14 +314,14 @@ export function commandFor(now: Situation, choice: Choice | undefined, cause: Ca
   const { acceptsLoss, master } = choice;
   const { brokerId, epoch, maxOffset, priority, requiredCopies, startId } = master;
   const known = alive.flatMap((it) => [it.epoch, it.masterEpoch, (it.minEpoch ?? 0) - 1]);
-  // The epoch depends on the time. So controllers that lose their data again choose another epoch, and
-  // no two masters write different records in the same epoch.
+  // Derive the epoch from the time. Then controllers that lose their data again choose another epoch,
+  // and no two masters write different records in the same epoch.
   const unknown = UNKNOWN_EPOCHS + (Math.floor(cause.timestamp / 1000) % SKIPPED_EPOCHS_RANGE);
   const skipped = hasUnknownPast(group) && epoch >= 0 ? unknown : 0;
   const lastEpoch = Math.max(group.masterEpoch, ...known) + skipped;
   const before = safetyOf(group);
   const wasWaiting = (before.isBlank ? requiredCopies : before.requiredCopies) > 0;
-  // RocketMQ's master does not know that it must wait while other brokers are eligible.
+  // A RocketMQ master does not know that it must wait while others are eligible, so keep none for it.
   const keepsOthers = startId !== undefined && !acceptsLoss && !before.isBlank;
   const intact = earlierLogsOf(group, alive).filter(({ logState }) => logState !== 'mayLackTail');
   return {
@@ -325,7 +342,7 @@ export function commandFor(now: Situation, choice: Choice | undefined, cause: Ca
   };
 }
 
-/** The brokers that stay eligible are as far behind as they were. */
+/** Keeps `laggingMax` if other brokers stay eligible, because they are still as far behind. */
 function lagAfter(group: BrokerGroup, { logState }: Heartbeat, keepsOthers: boolean) {
   const laggingMax = keepsOthers ? laggingMaxOf(group) : 0;
   return laggingMax > 0 && { laggingMax, mayLackTail: logState === 'mayLackTail' };

@@ -1,4 +1,4 @@
-/** Drives the elections of all broker groups, and notices when this controller itself did not run. */
+/** Drives the elections of all broker groups, and detects pauses of this controller's own process. */
 import type { Heartbeat } from './live-brokers.ts';
 import { MasterElection } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
@@ -21,13 +21,13 @@ export class Elections {
     this.#scanDueMs = parts.clock.monotonicMs() + parts.config.scanNotActiveBrokerInterval;
   }
 
-  /** Whether the requests that arrive now may have waited so long that their senders have given up. */
+  /** Whether a long pause has just ended, so that senders may have given up on the arriving requests. */
   get hasJustWoken(): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     return nowMs - this.#scanDueMs > LONG_PAUSE_MS || nowMs - this.#wokeMs < LONG_PAUSE_MS;
   }
 
-  /** The next scan drops the returned election if it is unused. */
+  /** Returns the group's election, and creates it if needed. The next scan drops it if it is unused. */
   of(brokerName: string): MasterElection {
     const election = this.byName.get(brokerName) ?? new MasterElection(this.#parts, brokerName);
     this.byName.set(brokerName, election);
@@ -37,7 +37,7 @@ export class Elections {
   onHeartbeat(broker: Heartbeat, connection: object): void {
     const election = this.of(broker.brokerName);
     const elections = this.#byConnection.get(connection) ?? new Set();
-    // Elections that the scan has dropped must not pile up here.
+    // Remove unused elections from this set too, so that they do not pile up.
     for (const known of elections.has(election) ? [] : elections) {
       if (known.isUnused) elections.delete(known);
     }

@@ -1,8 +1,9 @@
 /**
- * Elections in a group whose master answers when a majority has a record. Up to `laggingMax` brokers
- * in sync may then lack confirmed records, and their last heartbeats do not show which.
+ * Elections in a group whose master acknowledges a record as soon as a majority has it. Up to
+ * `laggingMax` in-sync brokers may then lack confirmed records, and their last heartbeats do not show
+ * which brokers do.
  *
- * So the controllers first end the master's term. A broker that has heard of that is fenced: it
+ * So the controllers first end the master's term. A broker that has learned this is fenced: it
  * acknowledges nothing more, and its next heartbeat has the final end of its log. Any `laggingMax + 1`
  * fenced brokers with intact logs include one with every confirmed record. All functions are pure.
  */
@@ -23,7 +24,7 @@ export interface Brokers {
   readonly confirmedByDead?: number;
 }
 
-/** Whether an election would wait for this broker to learn the state of its group. */
+/** Whether the broker must be told its group's state, because an election would wait for it. */
 export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
   if (laggingMaxOf(group) > 0 && !mayConfirm(group)) return !isFenced(group, broker);
   const isMember = group.syncStateSet.includes(broker.brokerId) && !broker.isMaster;
@@ -34,13 +35,13 @@ export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
 
 /** Whether a broker lacks records that a dead broker confirmed. Only a person may accept that loss. */
 export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffset }: Heartbeat) {
-  // A store without its tables reports one byte less.
+  // Allow one byte, because a store without its tables reports one byte less.
   return laggingMaxOf(group) > 0 && !mayConfirm(group) && maxOffset + 1 < confirmedByDead;
 }
 
 /**
- * The brokers as the other rules should see them. A broker that is not fenced is left out. A broker
- * that may lack confirmed records is treated as if it may have lost the end of its log.
+ * Returns the brokers as the election rules should see them. A broker that is not fenced is left out. A
+ * broker that may lack confirmed records is marked as if it may have lost the end of its log.
  */
 export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const { alive, group } = brokers;
@@ -51,8 +52,8 @@ export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const proof = findProof(brokers);
   return alive.flatMap((broker) => {
     const hasAll = hadAll(group, broker) && broker.logState === 'complete';
-    // A master that cannot write its epoch to disk does not report that epoch, but its log does not
-    // grow.
+    // The master needs no fence: if it cannot save its epoch, it never reports the epoch, but its log
+    // does not grow either.
     const needsNoFence = hasEligible(group) && (hasAll || broker.brokerId === group.masterId);
     if (!isFenced(group, broker)) return needsNoFence ? broker : [];
     return hasAll || (proof !== undefined && byLog(broker, proof) >= 0)
@@ -74,8 +75,8 @@ function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat
     logs.find((it, older) => older >= laggingMaxOf(group) || hadAll(group, it));
   const certain = findAmong(intact.filter(({ logState }) => logState === 'complete'));
   if (certain !== undefined) return certain;
-  // A restarted broker with an older log was behind, or has an old copy of its store. A master that
-  // has confirmed records was not behind.
+  // Be careful with a restarted broker whose log is older: it was behind, or has an old copy of its
+  // store. A master that has confirmed records cannot have been behind.
   const trusted = intact.filter(
     (it) =>
       it.logState === 'complete' ||
@@ -87,14 +88,14 @@ function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat
 
 function isFenced(group: BrokerGroup, broker: Heartbeat): boolean {
   if (mayConfirm(group)) return false;
-  // A Java broker reports no master epoch. No master lets a Java broker lag, so this Java broker was
-  // started later, on the store of a Gantry broker.
+  // Count a Java broker as fenced, although it reports no master epoch. No master lets a Java broker
+  // lag, so this Java broker was started later, on the store of a Gantry broker.
   if (broker.startId === undefined) return true;
   const knowsSet = group.masterId === undefined || broker.setEpoch === group.syncStateSetEpoch;
   return broker.masterEpoch >= group.masterEpoch && knowsSet;
 }
 
-/** The master, and the members of a set that is too small to confirm, are never behind. */
+/** Whether the broker cannot have lagged: it was the master, or in a set too small to confirm. */
 function hadAll(group: BrokerGroup, { brokerId }: Heartbeat): boolean {
   if (hasEligible(group)) return group.syncStateSet.includes(brokerId);
   return brokerId === (group.masterId ?? group.lastMasterId);

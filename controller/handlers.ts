@@ -42,18 +42,18 @@ function throwNotLeader(cause: unknown): never {
   throw new Failure('NotControllerLeader', 'The controller is not in leader state', { cause });
 }
 
-/** What brokers send. Only these requests are passed on to the leader. */
+/** The requests that brokers send. Only these are relayed to the leader. */
 const ofBrokers = {
   BROKER_HEARTBEAT({ command, connection, header }, { client, elections, relay }) {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
     requireSameSite(election, broker);
-    // After a power cut, the connection to the broker's old process looks open and would lose a notice.
+    // Reconnect to a new process: after a power cut, the old connection looks open and loses notices.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     elections.onHeartbeat(broker, connection);
     if (relay.isAsked(command) && !elections.hasJustWoken) {
       relay.passHeartbeat(command, connection);
-      // The notice of the leader does not reach this broker.
+      // Send the notice from here, because the leader cannot reach this broker.
       const { group } = election;
       const isKnown = group?.replicas.get(broker.brokerId)?.address === broker.address;
       const isBehind =
@@ -237,7 +237,8 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     if (header.group !== group || message.to !== self) {
       const expected = `this is "${self}" of "${group}"; check controllerDLegerPeers`;
       const found = `"${message.to}" of "${header.group}"`;
-      // An old DNS record may have led here. The sender looks the name up again.
+      // An old DNS record may have led here. Close the connection, so that the sender resolves it
+      // again.
       connection.destroy();
       throw new Failure('InvalidParameter', `Cannot take a message for ${found}: ${expected}`);
     }
@@ -247,7 +248,7 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
   },
 };
 
-/** A broker of the standby site would move the primary's controllers to its own generation for ever. */
+/** Refuses a broker of another site, which would move these controllers to its generation for ever. */
 function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbeat>): void {
   const { siteName } = asker;
   const isMember = ({ brokerId = 0, startId }: Partial<Heartbeat>): boolean =>

@@ -15,11 +15,11 @@ import { NO_GROUP } from './broker-groups.ts';
 import type { BrokerGroup } from './commands.ts';
 import { completeReplicas, safetyOf } from './safety.ts';
 
-/** If brokers fall silent again and again, their timeout grows by up to this factor. */
+/** If brokers time out repeatedly, their timeout grows by up to this factor. */
 const TIMEOUT_FACTOR_MAX = 8;
-/** After this time without such a silence, the brokers' own timeout applies again. */
+/** After this long without a short silence, the brokers' normal timeout applies again. */
 const SILENCE_MEMORY_MS = 60_000;
-/** A silence of more than this many timeouts is an outage, not a lack of processor time. */
+/** A silence of more than this many timeouts counts as an outage, not as CPU starvation. */
 const SHORT_SILENCE_TIMEOUTS = 3;
 /** RocketMQ's default, for brokers that send no timeout of their own. */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
@@ -52,7 +52,7 @@ export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BR
 /** A process of a broker, with its last heartbeat. */
 interface Process extends Heartbeat {
   heardMs: number;
-  /** Since when the process has been heard without a break. */
+  /** The time since which heartbeats have arrived without a break. */
   readonly sinceMs: number;
   /** The connections that bring its heartbeats. When all have closed, the process counts as dead. */
   readonly connections: Set<object>;
@@ -62,9 +62,9 @@ interface Process extends Heartbeat {
 export class LiveBrokers {
   readonly #group: () => BrokerGroup | undefined;
   readonly #log: Log | undefined;
-  /** The last process of each id stays in the list after it has ended. */
+  /** The known processes. The last process of each id stays in the list after it has ended. */
   #processes: Process[] = [];
-  /** How often a broker came back soon after its timeout, and when that last happened. */
+  /** How many times a broker came back soon after its timeout, and when that last happened. */
   #silences = { count: 0, lastMs: 0 };
   /** The master's last heartbeat, and the epoch of the set at that time. */
   #ofMaster: { readonly heartbeat: Heartbeat; readonly setEpoch: number } | undefined;
@@ -74,7 +74,7 @@ export class LiveBrokers {
     this.#log = log;
   }
 
-  /** Includes dead brokers, and brokers that have no id in the group yet. */
+  /** The last registered process of each broker, dead or alive, and brokers that have no id yet. */
   get registered(): readonly Process[] {
     return this.#processes.filter(({ address, brokerId, startId }) => {
       const replica = this.#group()?.replicas.get(brokerId);
@@ -110,19 +110,19 @@ export class LiveBrokers {
     if (leads && this.registered.includes(process)) this.#ofMaster = { heartbeat, setEpoch };
   }
 
-  /** Returns the brokers that have just timed out. A pause of this controller does not count as silence. */
+  /** Returns the brokers that have just timed out. A pause of this controller is not counted. */
   expire(nowMs: number, pauseMs = 0): readonly Heartbeat[] {
     for (const it of this.#processes) it.heardMs = Math.min(nowMs, it.heardMs + pauseMs);
     return this.#end('silent', (it) => nowMs - it.heardMs > this.#timeoutOf(it));
   }
 
-  /** Returns the brokers that had no other connection. */
+  /** Removes a connection, and returns the brokers for which it was the last one. */
   onDisconnected(connection: object): readonly Heartbeat[] {
     for (const { connections } of this.#processes) connections.delete(connection);
     return this.#end('closed', ({ connections }) => connections.size === 0);
   }
 
-  /** The confirm offset according to the last heartbeats of the complete brokers that are gone. */
+  /** The highest confirm offset in the last heartbeats of the complete brokers that are gone. */
   findConfirmedByDead(group: BrokerGroup): number {
     const dead = completeReplicas(group).filter((id) => !this.ids.includes(id));
     const heard = this.registered.filter(({ brokerId }) => dead.includes(brokerId));
@@ -130,7 +130,7 @@ export class LiveBrokers {
     return Math.max(saved ?? 0, ...heard.map((it) => it.confirmOffset));
   }
 
-  /** The master's last heartbeat, if it came when the set was too small to confirm any more. */
+  /** The master's last heartbeat, if the SyncStateSet was already too small to confirm records. */
   lastOfStoppedMaster(group: BrokerGroup): Heartbeat | undefined {
     const { heartbeat, setEpoch } = this.#ofMaster ?? {};
     const isTooSmall = group.syncStateSet.length < safetyOf(group).requiredCopies;
@@ -149,8 +149,8 @@ export class LiveBrokers {
   }
 
   /**
-   * The new process replaces the dead processes with its id, and a process at its own address. The
-   * registered process stays, because the heartbeat may be a late one from an earlier process.
+   * Adds a process. It replaces dead processes with the same id, and a process at the same address. The
+   * registered process stays, because this heartbeat may be a late one from an earlier process.
    */
   #add(process: Process): void {
     const { address, brokerId } = process;
@@ -161,7 +161,10 @@ export class LiveBrokers {
     this.#processes = [...others, process];
   }
 
-  /** A lack of processor time may hit the next master too. Brokers that return together count once. */
+  /**
+   * Counts a short silence, which raises the timeout: CPU starvation may hit the next master too.
+   * Brokers that return together count once.
+   */
   #countSilence(process: Process, nowMs: number): void {
     const { count, lastMs } = this.#silences;
     if (nowMs - process.heardMs >= SHORT_SILENCE_TIMEOUTS * this.#timeoutOf(process)) return;
@@ -171,7 +174,7 @@ export class LiveBrokers {
     if (count > 0) this.#log?.warn('Brokers are late again and again: they get more time', facts);
   }
 
-  /** One silence can happen to any broker. Each further silence doubles the timeout. */
+  /** The first short silence is free. Each further one doubles the timeout. */
   #timeoutOf({ timeoutMs }: Process): number {
     return timeoutMs * Math.min(TIMEOUT_FACTOR_MAX, 2 ** Math.max(0, this.#silences.count - 1));
   }

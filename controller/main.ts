@@ -31,7 +31,6 @@ interface ControllerOptions {
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
-  /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
 
@@ -55,7 +54,7 @@ export async function startController(
   const parts = { ...shared, elections: new Elections(shared), configFile };
   const { client, elections, groups, internalErrors, node, relay } = parts;
   const membership = new RaftMembership(parts);
-  // Only Raft changes what a controller stores. Other code only decides, so its bugs are contained.
+  // Bugs in these checks are contained. That is safe, because only Raft changes the stored state.
   const watch = runtime.clock.every(config.scanNotActiveBrokerInterval, () => {
     internalErrors.attempt('checking the brokers', () => elections.scan());
     internalErrors.attempt('checking the controllers', () => membership.reconcile());
@@ -76,7 +75,7 @@ export async function startController(
     dispatcher: dispatcher(parts, controllerRequests, handlers, { onDone: timeRequests(metrics) }),
     onClosed: (connection) => {
       relay.close([connection]);
-      // Connections that this controller closes say nothing about the brokers.
+      // When this controller shuts down, closed connections do not mean that brokers are dead.
       if (closing) return;
       internalErrors.attempt('a closed connection', () => elections.onDisconnected(connection));
     },

@@ -1,9 +1,9 @@
 /**
- * Keeps a working master in one broker group while this controller is the leader. It notices the
- * occasions for an election, and carries out what `election-rules.ts` decides.
+ * Keeps a working master in one broker group while this controller is the leader. It detects when an
+ * election is needed, and carries out what `election-rules.ts` decides.
  *
- * The commands of the group go to Raft one after another, so a decision is applied to exactly the
- * state from which it was made. Promises reject with a `RaftRefusal` if this is not the leader.
+ * The group's commands go to Raft one after another, so a decision is applied to exactly the state from
+ * which it was made. Promises reject with a `RaftRefusal` if this controller is not the leader.
  */
 import { syncStateSet } from '../protocol/bodies/mod.ts';
 import { brokerRequests, Failure } from '../protocol/mod.ts';
@@ -19,10 +19,10 @@ import type { ControllerParts } from './parts.ts';
 import { laggingMaxOf, masterFieldsOf, safetyOf } from './safety.ts';
 import { StalledMasters } from './stalled-masters.ts';
 
-/** A new leader may not have received heartbeats from all brokers yet. */
+/** How long a new leader waits for heartbeats before it treats a silent master as dead. */
 const GRACE_MS = 3000;
 const RETRY_MS = 3000;
-/** A master asks for its state and waits for its successor within `maxMs`. */
+/** `maxMs` allows a master to learn of a requested hand-over, and to wait for its successor. */
 const HAND_OVER = { maxMs: 8000, checkMs: 20 };
 const LOSSES = { silent: 'it is silent', closed: 'its connection is closed' };
 
@@ -38,7 +38,7 @@ export class MasterElection {
   #isElecting = false;
   /** Since when the group has needed a master, and the reason that was logged last. */
   #waiting: { sinceMs?: number; reason?: string } = {};
-  /** The broker that a person wants as successor of this epoch's master, while that person waits. */
+  /** The successor that a person has requested for this epoch's master, while the request is open. */
   #wanted: { readonly brokerId: number; readonly masterEpoch: number } | undefined;
 
   constructor(parts: ControllerParts, brokerName: string) {
@@ -64,7 +64,7 @@ export class MasterElection {
     else void this.#begin(this.#findOccasion(group, ledMs));
   }
 
-  /** Brokers have died, or have lost their connection to this controller. */
+  /** Called when brokers have died, or have lost their connection to this controller. */
   onLost(brokers: readonly Heartbeat[], why: keyof typeof LOSSES): void {
     const { log, node } = this.#parts;
     for (const { brokerName, brokerId, address } of brokers) {
@@ -73,7 +73,7 @@ export class MasterElection {
     if (node.isLeader && this.group && hasMaster(this.group, brokers)) void this.#begin({ why });
   }
 
-  /** A heartbeat may complete the fencing, or show that its broker has missed the notice. */
+  /** Called for each heartbeat, which may complete the fencing or show that a notice was missed. */
   onHeard(broker: Heartbeat): void {
     const { group } = this;
     if (!this.#parts.node.isLeader || group === undefined) return;
@@ -91,7 +91,7 @@ export class MasterElection {
     return this.#inTurn(() => this.#commit(command));
   }
 
-  /** Like `propose`, but a group without a history may have to wait. */
+  /** Proposes a new SyncStateSet. A group without a history may be told to wait. */
   alterSet(change: Omit<Command<'alter-sync-state-set'>, 'alive' | 'kind'>): Promise<BrokerGroup> {
     return this.#inTurn(async () => {
       await this.#parts.node.readBarrier();
@@ -103,9 +103,9 @@ export class MasterElection {
         this.#warnOnce('A group takes no messages yet', reason);
         throw new Failure('AlterSyncStateSetFailed', reason);
       }
-      // A Gantry master proposes only replicas that follow it, whether the controllers hear them or
-      // not. With other masters, a member that is not heard must not prevent the removal of a dead
-      // member.
+      // A Gantry master proposes only replicas that follow it, so they all count as alive. For other
+      // masters, current members count as alive even if they are not heard, or they would prevent the
+      // removal of a dead member.
       const alive = requiredCopies === undefined ? [...heard, ...group.syncStateSet] : asked;
       const cause = { timestamp: this.#parts.clock.wallMs(), heard };
       return this.#fence(
@@ -114,7 +114,7 @@ export class MasterElection {
     });
   }
 
-  /** Holds an election with the current state. `MasterNotAvailable` ends the master's term. */
+  /** Holds an election. If the outcome is `MasterNotAvailable`, the master's term ends. */
   hold(occasion: Occasion): Promise<Outcome> {
     const [{ log, node }, brokerName] = [this.#parts, this.#name];
     return this.#inTurn(async () => {
@@ -131,9 +131,9 @@ export class MasterElection {
   }
 
   /**
-   * If replicas in sync may be behind, only their master can wait until the wanted replica catches up.
-   * The request travels with the state of the group, so controllers need no rights at the brokers.
-   * Resolves with undefined if an ordinary election must decide.
+   * Asks the master to hand over. If in-sync replicas may lag, only the master can wait until the
+   * wanted replica has caught up. The request is sent as part of the group's state, so controllers need
+   * no rights at the brokers. Resolves with undefined if an ordinary election must decide.
    */
   async askForHandOver(brokerId: number | undefined): Promise<Outcome | undefined> {
     const { clock, node } = this.#parts;
@@ -169,7 +169,7 @@ export class MasterElection {
     return { group, alive, waitedMs, steadyMs, confirmed, confirmedByDead };
   }
 
-  /** Decides, and notes since when and why the group waits. */
+  /** Chooses a master. If there is none, records since when and why the group is waiting. */
   choose(situation: rules.Situation, occasion: Occasion): rules.Choice | Failure {
     const isFencing = rules.isFencing(situation);
     const mayBeUnclean = this.#parts.config.enableElectUncleanMaster && !isFencing;
@@ -180,7 +180,7 @@ export class MasterElection {
     return choice;
   }
 
-  /** A broker that misses the notice asks for the master a little later. */
+  /** Tells a broker the group's state. A broker that misses this asks for the master a little later. */
   notify(group: BrokerGroup, { address, brokerName }: Heartbeat): void {
     const { client, config } = this.#parts;
     if (!config.notifyBrokerRoleChanged) return;
@@ -209,7 +209,7 @@ export class MasterElection {
     }
     if (ledMs < GRACE_MS && !this.live.isSurelyLost(group.masterId)) return undefined;
     if (group.masterId !== undefined) return occasion;
-    // The brokers of a new group ask for its first election.
+    // Do not start the first election of a new group: its brokers ask for it.
     return rules.isNew(group) || this.choose(now, occasion) instanceof Failure
       ? undefined
       : occasion;
@@ -223,7 +223,7 @@ export class MasterElection {
     } catch (error) {
       // This controller has lost the leadership: the next leader holds the election.
       if (error instanceof RaftRefusal) return;
-      // Only Raft changes a group. The pause keeps repeated attempts from filling its log.
+      // Contain the bug, as only Raft changes a group. Pause, so that retries do not fill the Raft log.
       this.#parts.internalErrors.contain('an election', error, { brokerName: this.#name });
       await sleep(this.#parts.clock, RETRY_MS);
     } finally {

@@ -35,7 +35,6 @@ export const controllerMetrics = {
   ),
 } as const;
 
-/** Values that other objects already keep are read at each scrape. */
 export function meterOf({ counts, elections, groups, node }: Parts) {
   const metrics = meter(controllerMetrics);
   const one = (value: () => number | boolean) => () => [{ labels: {}, value: Number(value()) }];
@@ -50,7 +49,7 @@ export function meterOf({ counts, elections, groups, node }: Parts) {
   metrics.gantry_controller_elections_total.observe(one(() => counts.elections));
   metrics.gantry_controller_members.observe(one(() => node.members.length));
   metrics.gantry_controller_in_quorum.observe(one(() => node.isInQuorum));
-  // A follower may be cut off, and then its state is outdated.
+  // Only the leader reports groups, because a follower may be cut off and have outdated state.
   const ofLeader = (value: (group: BrokerGroup) => number | boolean) => () =>
     (node.isLeader ? groups.all : []).map((group) => ({
       labels: { broker_group: group.brokerName },
@@ -58,7 +57,7 @@ export function meterOf({ counts, elections, groups, node }: Parts) {
     }));
   metrics.gantry_controller_group_has_master.observe(ofLeader(isLed));
   metrics.gantry_controller_group_replicas.observe(ofLeader(({ replicas }) => replicas.size));
-  // Followers show their zeros too: Prometheus does not count the first value of a series.
+  // Followers report zeros too, because Prometheus ignores the first value of a new series.
   metrics.gantry_controller_group_elections_total.observe(() =>
     groups.all.flatMap((group) =>
       Object.entries(elections.of(group.brokerName).replacements).map(([former, value]) => ({

@@ -5,7 +5,7 @@
  * One member is added or removed at a time. A new member is a learner, without a vote, until it has
  * caught up. A member whose address has changed keeps its vote.
  *
- * Once the members have matched a list of peers, that list is done. If the members change later,
+ * Each list of peers is applied only once. If the members change after they have matched the list,
  * another leader had a newer list, and this controller does not undo the change.
  */
 import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
@@ -15,7 +15,7 @@ import type { ControllerParts } from './parts.ts';
 const OUTDATED = 'The controllers have changed: update controllerDLegerPeers of this one';
 const NO_LEADER =
   'This controller finds no leader, and controllerDLegerPeers differs from the stored members: start most of these. If they are gone for good, remove the data of all controllers';
-/** An ordinary start or election needs fewer election timeouts. */
+/** Election timeouts without a leader before a warning. A normal start or election needs fewer. */
 const LEADERLESS_TIMEOUTS = 10;
 
 export class RaftMembership {
@@ -56,7 +56,8 @@ export class RaftMembership {
     if (node.leader) this.#ledMs = clock.monotonicMs();
     if (this.#done) return OUTDATED;
     const isLong = clock.monotonicMs() - this.#ledMs > LEADERLESS_TIMEOUTS * config.electionMs;
-    // No leader talks to a controller that was removed.
+    // Do not warn if this controller was removed from the peers: it is normal that no leader contacts
+    // it.
     return isLong && findOwnPeer(config) ? NO_LEADER : undefined;
   }
 }

@@ -1,11 +1,11 @@
 /**
- * Passes requests on to the leader, for brokers that do not reach it. A broker asks for that with the
- * remark `FOR_LEADER`. The remark is not passed on, so a request makes only one hop.
+ * Forwards requests to the leader for brokers that cannot reach it. A broker asks for that with the
+ * remark `FOR_LEADER`. The remark is not forwarded, so a request makes only one hop.
  *
  * A request keeps the signature of its sender, and this controller adds none. So the leader allows only
  * what it would allow the sender.
  *
- * Bound: one connection to the leader, and one more for each connection that brings heartbeats.
+ * The relay uses one connection to the leader, and one more for each connection that brings heartbeats.
  */
 import { type Command, controllerRequests, FOR_LEADER } from '../protocol/mod.ts';
 import type { RaftNode } from '../raft/mod.ts';
@@ -21,7 +21,7 @@ export class Relay {
   readonly #node: RaftNode;
   readonly #clients = new Map<object, RemotingClient>();
 
-  /** `runtime` must not sign. */
+  /** `runtime` must not sign requests. */
   constructor(runtime: Runtime, node: RaftNode) {
     this.#runtime = runtime;
     this.#node = node;
@@ -31,7 +31,7 @@ export class Relay {
     return remark === FOR_LEADER && !this.#node.isLeader;
   }
 
-  /** Drops a late request: once a master has given up a request, it must not take effect much later. */
+  /** Forwards a request unless `isLate`: a request that a master has given up must not take effect. */
   async ask({ command: { code, fields, body }, connection, name }: Asked, isLate: () => boolean) {
     const [client, leader] = [this.#clientFor(this), this.#node.leader];
     try {
@@ -43,12 +43,13 @@ export class Relay {
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
     }
-    // A refusal would say that the request has had no effect, which is not known.
+    // Close instead of refusing: a refusal would claim that the request had no effect, which is
+    // unknown.
     connection.destroy();
     return NO_ANSWER;
   }
 
-  /** The connection to the leader closes with the broker's, so the leader learns of a death at once. */
+  /** Forwards a heartbeat on a connection that closes with the broker's, so the leader sees a crash. */
   passHeartbeat({ code, fields }: Command, connection: object): void {
     const [client, leader] = [this.#clientFor(connection), this.#node.leader];
     if (leader) client.notify(leader.address, { code, fields }).catch(() => undefined);

@@ -1,10 +1,11 @@
 /**
- * Which brokers have every confirmed record: those of the SyncStateSet, and eligible ones. The master
- * may announce that up to `laggingMax` of them are behind (`fencing.ts`).
+ * Tracks which brokers have every confirmed record: the SyncStateSet and the eligible brokers. The
+ * master may announce that up to `laggingMax` of them are behind (`fencing.ts`).
  *
- * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So the brokers
- * that leave such a set, or that an election leaves out of it, stay complete. They are eligible: the
- * controllers may elect them. The master confirms again only after it has learned that none is left.
+ * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So brokers that
+ * leave so small a set, or that an election leaves out of it, still have every confirmed record. They
+ * are eligible: the controllers may elect them. The master confirms again only when no eligible broker
+ * is left.
  */
 import { Failure } from '../protocol/mod.ts';
 import type { BrokerGroup, Command, Safety } from './commands.ts';
@@ -27,7 +28,7 @@ export function withConfirmOffset(group: BrokerGroup, confirmOffset = 0): Broker
     : group;
 }
 
-/** The brokers that had every confirmed record when they last ran, except for `laggingMax`. */
+/** The brokers that had every confirmed record when they last ran. Up to `laggingMax` may lag. */
 export function completeReplicas(group: BrokerGroup): number[] {
   return [...group.syncStateSet, ...safetyOf(group).eligible].filter((id) =>
     group.replicas.has(id),
@@ -57,10 +58,10 @@ export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sy
   if (!next.includes(masterId)) {
     return new Failure('AlterSyncStateSetFailed', `The master is missing from ${shown}`);
   }
-  // Version 0.1 refuses an unchanged set, so the set epoch must not change in that case.
+  // Keep the set epoch if the set is unchanged, because version 0.1 refuses that command.
   const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
   const after = safetyAfterChange(group, next, requiredCopies);
-  // The master knows only its members. The brokers that have left are as far behind as they were.
+  // Keep the old `laggingMax` while brokers are eligible: the master's value covers only its members.
   const { laggingMax } = after.eligible.length > 0 ? after : command;
   const safety = { ...after, laggingMax, syncStateSetEpoch };
   return { ...group, syncStateSet: next, syncStateSetEpoch, safety };
@@ -72,7 +73,7 @@ const FENCES = [
   ['syncStateSetEpoch', 'FencedSyncStateSetEpoch', 'The epoch of the set'],
 ] as const;
 
-/** The master has changed the set, or has announced another number of copies. */
+/** The safety state after the master has changed the set or the number of required copies. */
 export function safetyAfterChange(group: BrokerGroup, set: readonly number[], requiredCopies = 0) {
   const before = safetyOf(group);
   const isTooSmall = set.length < requiredCopies;

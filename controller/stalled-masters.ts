@@ -10,7 +10,7 @@ import type { Heartbeat } from './live-brokers.ts';
 import { safetyOf } from './safety.ts';
 
 const WAIT_MS = 750;
-/** A master that has lost its replicas has waited for them already. */
+/** Wait before replacing a master that lost its replicas. It is short: the master has already waited. */
 const WAIT_AFTER_LOSS_MS = 250;
 const WAIT_MS_MAX = 30_000;
 const TRIED_MAX = 32;
@@ -50,10 +50,10 @@ function candidatesOf(group: BrokerGroup, alive: readonly Heartbeat[]): readonly
   );
   const certain = eligible.filter(({ logState }) => logState === 'complete');
   if (certain.length > 0) return certain;
-  // Brokers that have restarted cannot catch up with a master that they do not reach.
+  // Consider restarted brokers too: they cannot catch up with a master that they cannot reach.
   const best = chooseSafely({ group, alive: others, waitedMs: 0 });
   if (typeof best !== 'string') return [best];
-  // A master that cannot write its epoch to a full disk still shows how long a complete log is.
+  // A master that is blocked by a full disk still shows how long a complete log is.
   if (alive.some(({ isMaster }) => isMaster)) return [];
   const whole = chooseSafely({ group, alive, waitedMs: 0 });
   if (typeof whole === 'string' || whole.epoch < 0) return [];

@@ -112,7 +112,7 @@ export function encodeStreamMessage(message: StreamMessage): Buffer {
   return Buffer.from(JSON.stringify(message));
 }
 
-/** Throws a `SyntaxError` or `RangeError` for bytes that no node sends. */
+/** Throws a `SyntaxError` or `RangeError` if the bytes are not a valid message. */
 export function decodeStreamMessage(bytes: Buffer): StreamMessage {
   return readHead(bytes.toString(), streamFields) as unknown as StreamMessage;
 }
@@ -130,7 +130,7 @@ function readHead(text: string, table: Readonly<Record<string, Fields>>): Head {
   return head;
 }
 
-/** Throws a `SyntaxError` or `RangeError` for bytes that no node sends. */
+/** Throws a `SyntaxError` or `RangeError` if the bytes are not a valid message. */
 export function decodeMessage(bytes: Buffer): Message {
   if (bytes.length < 4) throw new RangeError('Raft message ends before its head');
   const dataStart = 4 + bytes.readInt32BE(0);

@@ -1,4 +1,7 @@
-/** What the driver gives to the state machine in `raft.ts` at the start, and what the driver gets back. */
+/**
+ * The initial state that the driver gives to the state machine in `raft.ts`, and the effects it gets
+ * back.
+ */
 import type { Entry, Message, Snapshot, Vote } from './message.ts';
 
 /** What a node had on disk when it started. */
@@ -10,14 +13,14 @@ export interface PersistentState {
 
 /** The work for the driver, to be done in the order of the fields. */
 export interface Effects {
-  /** May be sent at once: the messages of a leader do not depend on its own disk. */
+  /** Messages that may be sent at once, because a leader's messages do not depend on its own disk. */
   readonly messagesNow: readonly Message[];
   readonly vote: Vote | undefined;
-  /** Replaces all that is stored. */
+  /** A snapshot that replaces everything that is stored. */
   readonly snapshot: Snapshot | undefined;
-  /** The first entry replaces all stored entries from its index on. */
+  /** Entries to store. They replace all stored entries from the first one's index on. */
   readonly entries: readonly Entry[];
-  /** May be sent only when the vote, the snapshot and the entries are durable. */
+  /** Messages that may be sent only when the vote, the snapshot and the entries are durable. */
   readonly messages: readonly Message[];
   readonly committed: readonly Entry[];
   /** Tickets of reads that may be answered once `committed` is applied. */

@@ -22,7 +22,7 @@ export class FollowerProgress {
   sentCommit = 0;
   /** The newest round that the follower has answered. */
   round = 0;
-  /** How often in a row the follower has rejected entries that it had accepted before. */
+  /** Number of consecutive rejections of entries that the follower had accepted before. */
   #doubts = 0;
   /** Whether the follower has lost data that the group may rely on. */
   isBehind = false;
@@ -39,7 +39,7 @@ export class FollowerProgress {
     this.#inFlightMax = inFlightMax;
   }
 
-  /** The follower has lost its log. */
+  /** Called when the follower has lost its log. */
   onDataLost(next: number): void {
     this.match = 0;
     this.#doubts = 0;
@@ -72,12 +72,13 @@ export class FollowerProgress {
   }
 
   /**
-   * The follower rejected an append. `candidate` is the entry to try next. Answers to older
-   * appends, which may arrive late, change nothing.
+   * Called when the follower has rejected an append. `candidate` is the index to try next. Late answers
+   * to older appends change nothing.
    */
   onRejected(previousIndex: number, candidate: number): void {
     if (previousIndex <= this.match) {
-      // Late answers cannot explain so many rejections: the follower runs on an old copy of its disk.
+      // So many rejections cannot be late answers: the follower must be running on an old copy of its
+      // disk.
       if (++this.#doubts === DOUBTS_MAX) this.onDataLost(Math.min(previousIndex, candidate));
       return;
     }
@@ -87,8 +88,8 @@ export class FollowerProgress {
   }
 
   /**
-   * A heartbeat is due. A probe or a snapshot may have been lost: a probe is repeated with each
-   * heartbeat, a snapshot after `installTicksMax`.
+   * Called when a heartbeat is due. Because messages can be lost, a probe is repeated with each
+   * heartbeat, and a snapshot after `installTicksMax`.
    */
   onHeartbeatDue(installTicksMax: number): void {
     if (this.state === 'probing') this.#inFlight = [];

@@ -26,7 +26,9 @@ export class Leadership {
   readonly #followers = new Map<string, FollowerProgress>();
   /** The first entry of this term. Once it is committed, the leader knows the commit index. */
   readonly #firstIndex: number;
-  /** An answer to an append proves that this node was the leader when the append's round began. */
+  /**
+   * The current heartbeat round. An answer proves that this node was the leader when its round began.
+   */
   #round = 0;
   #sentRound = 0;
   #reads: { readonly ticket: number; readonly round: number }[] = [];
@@ -59,7 +61,7 @@ export class Leadership {
     }
   }
 
-  /** Each tick makes a heartbeat due. */
+  /** Advances the time by one tick. Each tick makes a heartbeat due. */
   tick(): void {
     if (this.transfer && --this.transfer.ticksLeft === 0) this.transfer = undefined;
     for (const follower of this.#followers.values()) {
@@ -91,12 +93,15 @@ export class Leadership {
     }
   }
 
-  /** Returns the new commit index. `commit` is the present one; `saved` is the last index on this disk. */
+  /**
+   * Returns the new commit index, given the current `commit` and the last index `saved` on this disk.
+   */
   committed(commit: number, saved: number): number {
     const reached = reachedByMajority(this.#log.members, (id) =>
       id === this.#options.id ? saved : this.#quorumValue(id, 'match'),
     );
-    // An entry of an older term may still be replaced, even if a majority has it.
+    // Commit only entries of this term: an older entry may still be replaced, even if a majority has
+    // it.
     if (this.#log.termAt(reached) !== this.#options.term) return commit;
     return Math.max(commit, reached);
   }
@@ -179,7 +184,7 @@ export class Leadership {
     follower: FollowerProgress,
     { entries, commit }: Pick<AppendEntries, 'entries' | 'commit'>,
   ): AppendEntries {
-    // While a snapshot is on its way, no entry is known to match. Index 0 matches every log.
+    // While a snapshot is on its way, no entry is known to match. So use index 0, which always matches.
     const isKnown = this.#log.termAt(follower.next - 1) !== undefined;
     const previousIndex = follower.state === 'installing' || !isKnown ? 0 : follower.next - 1;
     const last = entries.at(-1);

@@ -9,7 +9,7 @@ import type { Entry, Member, Snapshot } from './message.ts';
 export class RaftLog {
   #snapshot: Snapshot;
   #entries: Entry[] = [];
-  /** Oldest first, beginning with the snapshot's. The last one applies, even if not committed. */
+  /** Member lists, oldest (the snapshot's) first. The last list applies even if it is not committed. */
   #memberships: Pick<Snapshot, 'index' | 'members'>[] = [];
 
   constructor(snapshot: Snapshot, entries: readonly Entry[]) {
@@ -62,7 +62,6 @@ export class RaftLog {
     }
   }
 
-  /** Removes all entries from `index` on. */
   truncateFrom(index: number): void {
     assert(index > this.#snapshot.index, 'a cut behind the snapshot');
     this.#entries.length = Math.max(0, index - this.#snapshot.index - 1);
@@ -71,7 +70,9 @@ export class RaftLog {
     );
   }
 
-  /** Entries from `first` to `last`, at least one, and no more once `bytesMax` are reached. */
+  /**
+   * Returns entries from `first` to `last`. Stops when `bytesMax` is reached, but returns at least one.
+   */
   slice(first: number, last: number, bytesMax = Number.POSITIVE_INFINITY): Entry[] {
     const from = first - this.#snapshot.index - 1;
     const to = last - this.#snapshot.index;
@@ -97,7 +98,6 @@ export class RaftLog {
     return this.#memberships.findLast((membership) => membership.index <= index)?.members ?? [];
   }
 
-  /** Replaces the whole log by a snapshot. */
   restore(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
     this.#entries = [];

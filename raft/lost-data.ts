@@ -1,16 +1,16 @@
 /**
- * Protects the group from a member that has lost its disk. The group may rely on entries and votes
- * that this member has forgotten. So the member is marked `isBehind` until it has caught up: it
- * grants no votes, and its answers do not count towards a commit.
+ * Protects the group from a member that has lost its disk. The group may rely on entries and votes that
+ * this member has forgotten. So the member is marked `isBehind` until it has caught up: it grants no
+ * votes, and its answers do not count towards a commit.
  *
- * The member has caught up once an entry is committed that the leader wrote after their first
- * contact. The majority that stores this entry knows of no newer leader. So no forgotten vote can
+ * The member has caught up when an entry is committed that the leader wrote after it first contacted
+ * the member. The majority that stores this entry knows of no newer leader. So no forgotten vote can
  * elect a leader that lacks the entries which the member confirms from then on.
  *
- * A group counts as new while a majority of its nodes have no data: if a majority lose their disks
- * at once, they start a new group. Its first term is the time in seconds, which is above the terms of
- * the former group. A member of that group sees that a leader contradicts its committed entries, and
- * discards its data. So does a member that stays behind for long, because a majority may be behind.
+ * If a majority of the nodes lose their disks at once, they start a new group. Its first term is the
+ * time in seconds, which is above all terms of the former group. A node of the former group then sees
+ * that a leader contradicts its committed entries, and discards its data. A member that stays behind
+ * for a long time also discards its data, because a majority may be behind.
  */
 import type { AppendEntries, Entry, InstallSnapshot, Message, Vote } from './message.ts';
 
@@ -28,7 +28,7 @@ export function voteIn(message: Message, { isBehind }: Vote, isNew: boolean): Vo
     : vote;
 }
 
-/** Whether the leader has a later term at an index that is committed here, and so leads another group. */
+/** Whether the leader belongs to another group: it has a later term at an index committed here. */
 export function isOfOtherGroup(
   message: AppendEntries | InstallSnapshot,
   commit: Pick<Entry, 'index' | 'term'>,
@@ -44,7 +44,7 @@ export class CatchingUp {
   #term = 0;
   #until = 0;
   #commit = 0;
-  /** Ticks in which this node was behind and committed nothing. */
+  /** Number of ticks in which this node was behind and committed nothing. */
   idleTicks = 0;
 
   tick(commit: number, { isBehind }: Vote): void {
@@ -52,7 +52,7 @@ export class CatchingUp {
     this.#commit = commit;
   }
 
-  /** Returns `vote`, or, once the node has caught up, a vote for the leader of this term. */
+  /** Returns `vote` unchanged until the node has caught up, and then a vote for this term's leader. */
   follow(message: AppendEntries | InstallSnapshot, commit: number, vote: Vote): Vote {
     if (vote.isBehind !== true || message.kind === 'install') return vote;
     if (this.#term !== message.term) {

@@ -25,8 +25,8 @@ export function isMajority(members: readonly Member[], agrees: (id: string) => b
 }
 
 /**
- * Why a group cannot change from `before` to `after` in one step. The old and the new majority are
- * sure to overlap only if at most one voter differs.
+ * Returns why the change from `before` to `after` is not safe in one step, if it is not. The old and
+ * the new majority certainly overlap only if at most one voter differs.
  */
 export function refusalOfChange(
   before: readonly Member[],

@@ -4,7 +4,7 @@ export interface Member {
   readonly id: string;
   /** The network address of the member. Raft itself does not use it. */
   readonly address: string;
-  /** Gets every entry, but neither votes nor counts for a quorum. */
+  /** A learner gets every entry, but neither votes nor counts for a quorum. */
   readonly isLearner?: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface Snapshot {
 export interface Vote {
   readonly term: number;
   readonly votedFor: string | undefined;
-  /** The node has lost data that the group may rely on: see `lost-data.ts`. */
+  /** Set if the node has lost data that the group may rely on; see `lost-data.ts`. */
   readonly isBehind?: true;
 }
 
@@ -58,7 +58,7 @@ interface Envelope {
 export interface VoteRequest extends Envelope, LogPosition {
   readonly kind: 'vote';
   readonly isPreVote: boolean;
-  /** A leadership transfer: voters need not wait for the leader to time out. */
+  /** Whether this is a leadership transfer. Then voters need not wait for the leader to time out. */
   readonly isTransfer: boolean;
 }
 
@@ -86,7 +86,7 @@ export interface AppendEntries extends Envelope {
 export interface AppendAnswer extends Envelope {
   readonly kind: 'append-answer';
   readonly isAccepted: boolean;
-  /** The sender lacks data, so it does not count for a quorum. */
+  /** Whether the sender has lost data, so that it does not count for a quorum. */
   readonly isBehind: boolean;
   /** If accepted, the last stored index. If rejected, the `previousIndex` that did not match. */
   readonly index: number;
@@ -127,11 +127,11 @@ export interface Heartbeat extends Envelope {
 export interface HeartbeatAnswer extends Envelope {
   readonly kind: 'heartbeat-answer';
   readonly round: number;
-  /** The sender has lost its votes, so it does not count for a quorum. */
+  /** Whether the sender has lost its votes, so that it does not count for a quorum. */
   readonly isBehind: boolean;
-  /** The sender could serve as the leader. */
+  /** Whether the sender could serve as the leader. */
   readonly isFit: boolean;
-  /** Clients can find the sender. */
+  /** Whether clients can find the sender. */
   readonly isListed: boolean;
 }
 

@@ -28,7 +28,7 @@ export interface RaftNodeOptions {
   readonly heartbeatMs: number;
   /** The election timeout is chosen at random between this time and twice this time. */
   readonly electionMs: number;
-  /** A snapshot is taken when the file has grown by more than this. */
+  /** A snapshot is taken when the file has grown by more than this many bytes. */
   readonly fileGrowthMax?: number;
   readonly send: (message: Message) => void;
   /** Called when the leader or the term has changed. */
@@ -134,7 +134,6 @@ export class RaftNode {
     return this.#storage.bytes;
   }
 
-  /** Takes a message of another node. */
   step(message: Message): void {
     if (this.#isClosed) return;
     changeState(() => this.#raft.step(message));
@@ -212,14 +211,14 @@ export class RaftNode {
 
   #wait(table: Map<number, Waiter>, key: number): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers();
-    // An earlier caller may still wait for an entry that the new entry has replaced.
+    // Reject an earlier caller whose entry had the same index, and has been replaced.
     table.get(key)?.reject(new RaftRefusal('NotLeader'));
     table.set(key, { term: this.#raft.term, resolve, reject });
     this.#schedule();
     return promise;
   }
 
-  /** All input of one turn is handled in one round. */
+  /** Schedules a round for the end of the turn, so that all input of the turn is handled together. */
   #schedule(): void {
     if (this.#isScheduled || this.#isBusy || this.#isClosed) return;
     this.#isScheduled = true;

@@ -32,7 +32,7 @@ export interface RaftOptions extends Omit<LeadershipOptions, 'term'>, VoterOptio
 }
 
 const NO_DATA = Buffer.alloc(0);
-/** After this many election timeouts without progress, a member that is behind gives up. */
+/** A member that is behind discards its data after this many election timeouts without progress. */
 const BEHIND_TIMEOUTS_MAX = 10;
 
 export class Raft {
@@ -42,11 +42,11 @@ export class Raft {
   readonly #voter: Voter;
   #leadership: Leadership | undefined;
   #commit: number;
-  /** The last term whose leader has sent entries that agree with the committed entries. */
+  /** The last term whose leader has sent entries that match this node's committed entries. */
   #comparedTerm = 0;
   #isOfFormerGroup = false;
 
-  // What `takeEffects` has handed out.
+  // The vote, last entry and commit index that `takeEffects` has already returned.
   #takenVote: Vote;
   #takenEntries: number;
   #takenCommit: number;
@@ -111,7 +111,7 @@ export class Raft {
     return this.#log.snapshot.index;
   }
 
-  /** The entries to store after the snapshot, without those that were not handed out yet. */
+  /** The entries after the snapshot that `takeEffects` has already returned for storing. */
   get entriesAfterSnapshot(): readonly Entry[] {
     return this.#log.slice(this.snapshotIndex + 1, this.#takenEntries);
   }
@@ -160,7 +160,7 @@ export class Raft {
     if (!isSettled || this.#log.termAt(this.#commit) !== this.term) return 'ChangeUnderWay';
     const invalid = refusalOfChange(this.#log.members, members);
     if (invalid !== undefined) return { invalid };
-    // A voter that is behind cannot vote, so the new group might have no majority.
+    // Wait while a voter is behind: it cannot vote, so the new group might have no majority.
     if (this.#leadership.behind.some((id) => isVoter(members, id))) return 'ChangeUnderWay';
     const proposed = this.#appendOwn('members', encodeMembers(members));
     this.#leadership.updateFollowers();
@@ -198,7 +198,7 @@ export class Raft {
     else this.#onLeaderMessage(message);
   }
 
-  /** All entries up to `index`, as they were handed out, are durable. */
+  /** Called when all entries up to `index`, as `takeEffects` returned them, are durable. */
   onSaved({ index, term }: Proposed): void {
     if (this.#log.termAt(index) === term) this.#saved = Math.max(this.#saved, index);
   }
@@ -226,7 +226,7 @@ export class Raft {
     return { messagesNow, vote, snapshot, entries, messages, committed, reads };
   }
 
-  /** Replaces the entries up to `index`, which are applied, by the state they led to. */
+  /** Replaces the applied entries up to `index` by a snapshot of the state, `data`. */
   compact(index: number, data: Buffer): Snapshot {
     assert(index <= this.#takenCommit, 'a snapshot of what is committed');
     const term = this.#log.termAt(index);
@@ -267,7 +267,7 @@ export class Raft {
   /** Returns whether the message needs further handling. */
   #onNewerTerm(message: Message): boolean {
     if (this.#voter.keepsTerm(message)) return false;
-    // An answer to a vote request does not show whether the group has data.
+    // A node without data ignores vote answers, because they do not show whether the group has data.
     if (this.#isNew && message.kind === 'vote-answer') return false;
     this.#voter.vote = voteIn(message, this.vote, this.#isNew);
     this.#voter.follow(undefined);
@@ -297,7 +297,7 @@ export class Raft {
 
   #lead(): void {
     this.#leadership = new Leadership(this.#log, { ...this.#options, term: this.term });
-    // A node from a former group has other initial members, so the first entry names the members.
+    // The first entry lists the members, because a node of a former group has other initial members.
     if (this.#log.lastIndex === 0) this.#appendOwn('members', encodeMembers(this.members));
     else this.#appendOwn('empty', NO_DATA);
   }

@@ -66,7 +66,7 @@ export class RaftStorage {
     const file = disk.open(path, 'existing');
     const storage = new RaftStorage(disk, path, file, end);
     if (isZero(bytes.subarray(end))) storage.#reservedEnd = bytes.length;
-    // These bytes belong to a batch that was never acknowledged.
+    // Cut off these bytes: they belong to a batch that was never acknowledged.
     else file.resize(end);
     return { storage, stored };
   }

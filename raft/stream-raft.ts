@@ -1,19 +1,19 @@
 /**
  * Raft for a log that is too large and too fast for entries in memory, such as a commit log. Like
- * `Raft` it is a pure state machine, but it only elects. The driver streams the log from the leader
- * to the followers, uses byte offsets as indexes, and must keep these rules:
+ * `Raft`, it is a pure state machine, but it only holds elections. The driver streams the log from the
+ * leader to the followers, uses byte offsets as indexes, and must keep these rules:
  *
  * - A follower takes bytes only from `leaderToFollow` in `term`, after it has cut what that leader
- *   lacks. When either changes, the follower stops before any further message is sent.
+ *   lacks. When the leader or term changes, the follower stops before any further message is sent.
  * - A leader appends an entry at the start of its term, and commits nothing before a majority has it.
  *
  * Followers acknowledge what they have written, without a sync. So a node may have lost entries in a
  * power cut, or its whole disk. Its vote then does not show that the candidate has all committed
- * entries, and counts only if every member votes for the candidate, which then has the best log.
+ * entries. That vote counts only if every member votes for the candidate, which then has the best log.
  *
- * A node without its disk has also lost its votes, one of which may have elected a newer leader. It
- * `isBehind`, and follows only a leader that it has elected, or that a majority of the others has
- * confirmed since their first contact.
+ * A node that lost its disk has also lost its votes, one of which may have elected a newer leader. The
+ * node is marked `isBehind`. It follows only a leader that it has elected, or that a majority of the
+ * other nodes has confirmed since the leader first contacted the node.
  */
 import type { Election } from './leader-election-and-pre-vote.ts';
 import { isMajority, reachedByMajority } from './members.ts';
@@ -28,22 +28,22 @@ import type {
 } from './message.ts';
 import { covers, Voter, type VoterOptions } from './voter.ts';
 
-/** Election timeouts that empty nodes wait for absent members, which may have data. */
+/** Number of election timeouts that empty nodes wait for absent members, which may have data. */
 const NEW_GROUP_TIMEOUTS = 10;
 /** A node that is not fit campaigns only after this many election timeouts without a leader. */
 const UNFIT_TIMEOUTS = 4;
 /**
- * Election timeouts for which a new leader waits for silent followers. They sync files at the start
- * of each term, so on slow disks every further term would end in the same way.
+ * Number of election timeouts that a new leader waits for silent followers. Followers sync files at the
+ * start of each term, so on slow disks a shorter wait would end every term.
  */
 const NEW_TERM_TIMEOUTS = 5;
-/** After its own save, a node waits for the saves of other nodes: a vote, and the term in two logs. */
+/** Number of saves on other nodes that a node waits for after its own: a vote, and two logs' terms. */
 const SAVES_AWAITED = 3;
-/** One very slow save must not delay a node's campaign by more than this many election timeouts. */
+/** Limit for that wait, in election timeouts, so that one very slow save does not block campaigns. */
 const SAVES_TIMEOUTS_MAX = 10;
 
 export interface StreamedLog {
-  /** `lastIndex` is the end of the log. */
+  /** The position of the log. `lastIndex` is the byte offset of its end. */
   readonly position: () => LogPosition;
   /** Whether the log may lack entries that this node has acknowledged. */
   readonly mayLackEntries: () => boolean;
@@ -79,7 +79,7 @@ export class StreamRaft {
   /** Defined only while this node leads. */
   #followers: Map<string, Follower> | undefined;
   #round = 0;
-  /** This node does not campaign by itself before these ticks have passed. */
+  /** Number of ticks that must pass before this node starts a campaign by itself. */
   #patientTicks = 0;
   #leaderTicks = 0;
   #leaderlessTicks = 0;
@@ -126,7 +126,7 @@ export class StreamRaft {
     return this.#followers !== undefined;
   }
 
-  /** On a leader: no majority has answered for an election timeout, so there may be another leader. */
+  /** On a leader: whether no majority has answered for an election timeout, so that another may lead. */
   get mayBeDeposed(): boolean {
     const { electionTicks, members } = this.#options;
     return !isMajority(
@@ -154,7 +154,8 @@ export class StreamRaft {
   tick(): void {
     const voter = this.#voter;
     voter.elapsedTicks++;
-    // Followers do not talk to each other, so an answer may have gone into a dead connection.
+    // Ask for votes again: connections between followers are idle, so an answer may have hit a dead
+    // one.
     if (voter.elapsedTicks === this.#options.heartbeatTicks) voter.askAgain();
     this.#patientTicks = Math.max(0, this.#patientTicks - 1);
     this.#leaderlessTicks = this.leader === undefined ? this.#leaderlessTicks + 1 : 0;
@@ -182,16 +183,16 @@ export class StreamRaft {
     else if (!this.isLeader) voter.campaign('transfer');
   }
 
-  /** The connection from the node `id` has closed. If that node is the leader, it may be dead. */
+  /** Called when the connection from node `id` has closed. If that node leads, it may be dead. */
   suspect(id: string): void {
     if (id !== this.leaderToFollow) return;
-    // All followers notice it at once. They campaign in turn, so that they do not split the vote.
+    // All followers notice this at once. So stagger their campaigns, or they would split the vote.
     const followers = this.#options.members.filter((member) => member.id !== id);
     const place = followers.findIndex((member) => member.id === this.#options.id);
     this.#voter.timeOutAfter(2 + 2 * place);
   }
 
-  /** Ends the term of this leader. A `successor`, which should have its whole log, campaigns at once. */
+  /** Ends this leader's term. A `successor` campaigns at once, and should have the whole log. */
   stepDown(successor?: string): void {
     if (!this.isLeader) return;
     this.#voter.follow(undefined);
@@ -269,7 +270,7 @@ export class StreamRaft {
     }
   }
 
-  /** After a split vote, the next campaign comes sooner than a whole timeout. */
+  /** Answers a vote request. After a split vote, this node campaigns again before a full timeout. */
   #onVoteRequest(request: VoteRequest): void {
     const { heartbeatTicks, id, random } = this.#options;
     const voter = this.#voter;
@@ -280,7 +281,7 @@ export class StreamRaft {
     }
   }
 
-  /** The answer tells the leader of an older term that its term has passed. */
+  /** Answers every heartbeat, so that the leader of an older term learns that its term has passed. */
   #onHeartbeat({ from, term, round, confirmedRound }: Heartbeat): void {
     const voter = this.#voter;
     if (term === this.term) {

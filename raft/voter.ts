@@ -31,7 +31,7 @@ export interface VoterRules {
   readonly onElected: () => void;
   /** Called when this node becomes a follower. It may have been the leader before. */
   readonly onFollower: () => void;
-  /** The message may be sent when the vote is durable. */
+  /** Queues a message, which may be sent only when the vote is durable. */
   readonly send: (message: VoteRequest | VoteAnswer) => void;
 }
 
@@ -73,8 +73,8 @@ export class Voter {
   }
 
   /**
-   * Handles a message of a newer term that must not change the term of this node, and returns
-   * whether it was one: a pre-vote, or a candidate that disturbs a live leader.
+   * Handles the messages of a newer term that must not change this node's term: pre-votes, and vote
+   * requests while a leader is alive. Returns whether it has handled the message.
    */
   keepsTerm(message: Message | StreamMessage): boolean {
     if (message.kind === 'vote') {
@@ -122,7 +122,7 @@ export class Voter {
     this.#countVotes(election);
   }
 
-  /** A lost answer in a real election would leave the group without a leader for a whole timeout. */
+  /** Repeats the vote requests, because a lost answer would leave the group leaderless for a timeout. */
   askAgain(): void {
     if (this.#election?.isPreVote === false) this.#ask(this.#election, this.vote.term);
   }

@@ -3,7 +3,9 @@ export interface Primary {
   readonly address: string;
   /** The epoch of the broker that has reported this address. */
   readonly epoch: number;
-  /** This site may not know of a new master or a new topic at the other site. */
+  /**
+   * Whether this is a guess, because this site may have missed a new master or topic at the other site.
+   */
   readonly isGuessed: boolean;
 }
 
@@ -14,7 +16,7 @@ export interface BrokerGroup {
   readonly addresses: Map<number, string>;
   enableActingMaster: boolean;
   zoneName: string | undefined;
-  /** Set at a standby site, whose routes then lead to this primary. */
+  /** Set at a standby site. The routes then lead to this primary. */
   primary?: Primary | undefined;
   siteName?: string | undefined;
   otherSiteAddr?: string | undefined;

@@ -3,13 +3,13 @@
  * a name server as long as it answers. So the name server must lead them to the other site if that site
  * serves the group.
  *
- * Bound: a group is forgotten after it has been in no route for a day.
+ * A group is forgotten after it has been in no route for a day.
  */
 
 import type { QueueData, TopicQueueMappingInfo } from '../protocol/bodies/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
 
-/** If the primary only restarts, its clients should keep their routes. */
+/** Time for which a primary may be only restarting. Its clients keep their routes meanwhile. */
 const RESTART_MS = 10_000;
 const FORGET_MS = 86_400_000;
 
@@ -41,7 +41,7 @@ export class DepartedGroups {
     return [...this.#all.values()].filter((one) => this.#isShown(one));
   }
 
-  /** Call it while the routes still have the queues of the group. */
+  /** Adds a departing group. Call this while the routes still have the group's queues. */
   add(group: BrokerGroup): void {
     const { brokerName, otherSiteAddr: address, primary } = group;
     if (address === undefined || this.#all.has(brokerName)) return;
@@ -78,7 +78,10 @@ export class DepartedGroups {
     }
   }
 
-  /** The remaining groups know what the other site serves. If none remains, only that site can help. */
+  /**
+   * Whether the remaining groups say that the other site serves this group. If no group remains, the
+   * answer is yes, unless the group may be only restarting.
+   */
   #isShown({ group: { brokerName, cluster }, mayRestart }: Departed): boolean {
     const lists = [...this.#routes.groups.values()]
       .map((other) => (other.cluster === cluster ? other.otherSiteGroups : undefined))

@@ -36,8 +36,8 @@ export function findExternalAddresses(
 }
 
 /**
- * The groups that have an external address, each with only that address. The address gets the lowest id
- * of the group, so clients see whether there is a master.
+ * The groups that have an external address, each with only that address. The address is listed under
+ * the group's lowest broker id, so clients can see whether there is a master.
  */
 export function externalGroups(
   groups: Iterable<BrokerGroup>,

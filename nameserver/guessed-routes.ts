@@ -1,11 +1,12 @@
 /**
- * Sends a client to its next name server after it has got an answer that may be outdated. A standby
- * without its link knows of no failover and no new topic at the primary. A RocketMQ client stays with a
- * name server while its connection lasts, so the connection is closed when the client has stopped
+ * Makes a client move to its next name server after it got an answer that may be outdated. A standby
+ * site without a link does not learn of failovers or new topics at the primary. A RocketMQ client stays
+ * with a name server while its connection lasts, so the connection is closed when the client stops
  * asking.
  *
- * A client that comes back has found no better name server, and each dead one costs it a lookup. So the
- * client may stay. Clients are told apart by host. When the table of hosts is full, new hosts may stay.
+ * A client that comes back has found no better name server, and each dead name server costs it a failed
+ * lookup. So that client may stay. Clients are identified by host. If the host table is full, new hosts
+ * stay.
  */
 import type { ServerConnection } from '../remoting/mod.ts';
 import { hasAny, type Timer } from '../runtime/mod.ts';
@@ -13,25 +14,27 @@ import type { BrokerGroup } from './broker-group.ts';
 import type { NameServerParts } from './parts.ts';
 import type { RouteAnswer } from './route-answer.ts';
 
-/** A client asks for all its topics in a row. */
+/** A connection is closed after this quiet time, because a client asks for all its topics in a row. */
 const QUIET_MS = 1000;
-/** All clients of a host ask within this time. */
+/** How long a host's clients are sent away. All clients of a host ask within this time. */
 const LEAVE_MS = 35_000;
-/** After this time the host may have new clients, or the primary may be back. */
+/** How long a host may stay. After that it may have new clients, or the primary may be back. */
 const STAY_MS = 1_800_000;
 const HOSTS_MAX = 65_536;
 
 export class GuessedRoutes {
   readonly #parts: Pick<NameServerParts, 'clock' | 'routes'>;
   readonly #timers = new WeakMap<ServerConnection, Timer>();
-  /** When each host got its first guess; the oldest first. */
+  /** When each host got its first guessed answer, oldest first. */
   readonly #firstMs = new Map<string, number>();
 
   constructor(parts: Pick<NameServerParts, 'clock' | 'routes'>) {
     this.#parts = parts;
   }
 
-  /** Returns whether the answer is a guess. Without a `route`, any group may have the topic by now. */
+  /**
+   * Returns whether the answer is a guess. A missing `route` is a guess if any group may be outdated.
+   */
   checkAnswer(route: RouteAnswer | undefined, connection: ServerConnection): boolean {
     const isGuessed = route?.groups.some(isUnseen) ?? this.#hasUnseenGroup;
     if (isGuessed && this.#mustLeave(connection.remote.host)) this.#closeWhenQuiet(connection);
@@ -58,7 +61,7 @@ export class GuessedRoutes {
     const { clock, routes } = this.#parts;
     this.#timers.get(connection)?.cancel();
     const timer = clock.after(QUIET_MS, () => {
-      // The registration of a broker ends with its connection.
+      // Never close a broker's connection, because that would end its registration.
       if (routes.live.of(connection).length === 0) connection.close();
     });
     this.#timers.set(connection, timer);

@@ -10,7 +10,7 @@ import { type Disk, readText, replaceFile } from '../runtime/mod.ts';
 
 /** Key: an ordered topic; value: its brokers and their numbers of queues. */
 export const ORDER_TOPIC_CONFIG = 'ORDER_TOPIC_CONFIG';
-/** More keys are refused, because every change writes the whole table. */
+/** Maximum number of keys. It is limited because every change writes the whole table. */
 const ENTRIES_MAX = 100_000;
 
 export class KvConfig {

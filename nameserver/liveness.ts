@@ -7,7 +7,6 @@ import { formatAddress } from '../runtime/mod.ts';
 import type { NameServerParts } from './parts.ts';
 
 export interface Liveness {
-  /** A connection has ended. */
   onClosed(connection: ServerConnection): void;
   stop(): void;
 }

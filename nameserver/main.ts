@@ -31,13 +31,12 @@ import { Unregistrations } from './unregistrations.ts';
 
 /** Timeout for notices to the members of a group. Slower members are skipped. */
 const NOTICE_TIMEOUT_MS = 300;
-/** An entry is one topic in one broker group. The amount includes room for garbage and buffers. */
+/** Memory per route entry (one topic in one broker group), including room for garbage and buffers. */
 const MEMORY_PER_ROUTE_ENTRY = 1024;
 
 export interface NameServerOptions {
   /** The properties file of the name server. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
-  /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
 

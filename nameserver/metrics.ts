@@ -29,7 +29,6 @@ export function nameServerMeter(registry: MetricsRegistry) {
 
 export type NameServerMeter = ReturnType<typeof nameServerMeter>;
 
-/** Values that other objects already keep are read at each scrape. */
 export function observe(
   metrics: NameServerMeter,
   routes: Routes,

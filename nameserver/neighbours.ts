@@ -11,7 +11,7 @@ import type { Routes } from './routes.ts';
 /** In a cluster up to this size, all groups are neighbours. */
 const SMALL_CLUSTER_GROUPS = 16;
 
-/** The group itself is included if it is registered. */
+/** Returns the neighbours of a group, and the group itself if it is registered. */
 export function findNeighbours(routes: Routes, cluster: string, brokerName: string): Members {
   const all = routes.sortedGroups;
   const start = countWhile(all, (group) => group.cluster < cluster);
@@ -27,7 +27,7 @@ export function findNeighbours(routes: Routes, cluster: string, brokerName: stri
   return { groups, clusters, departed: routes.departed };
 }
 
-/** A binary search: `isBefore` must hold for the first groups, and for no later one. */
+/** Counts by binary search the leading groups for which `isBefore` holds. It must hold for no others. */
 function countWhile(groups: readonly BrokerGroup[], isBefore: (group: BrokerGroup) => boolean) {
   let [low, high] = [0, groups.length];
   while (low < high) {

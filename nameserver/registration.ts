@@ -10,7 +10,7 @@ import {
 import { crc32, Failure } from '../protocol/mod.ts';
 import type { TopicQueues } from './routes.ts';
 
-/** Brokers older than V3_0_11 send only the topic table. */
+/** The version number of V3_0_11. Older brokers send only the topic table. */
 const WRAPPED_SINCE = 37;
 
 export interface RegisteredTopics {

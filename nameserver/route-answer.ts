@@ -55,7 +55,7 @@ export function withActingMasters(topic: string, { groups, queues }: RouteAnswer
   return { groups: shown, queues };
 }
 
-/** Keeps the brokers of one zone, and groups without a master in any zone. */
+/** Keeps the broker groups of one zone, and the groups of any zone that have no master. */
 export function withinZone(zoneName: string, { groups, queues }: RouteAnswer): RouteAnswer {
   const zone = zoneName.toLowerCase();
   const kept = groups.filter(({ addresses, zoneName: name }) => {
@@ -98,7 +98,6 @@ function mappingsOf({ departed, mappings }: Routes, topic: string) {
   return new Map([...(present ?? []), ...more.map((info) => [info.bname, info] as const)]);
 }
 
-/** Converts a broker group to BrokerData. */
 export function brokerDataOf(group: BrokerGroup): BrokerData {
   const { addresses, brokerName, cluster, enableActingMaster, zoneName } = group;
   return { brokerAddrs: addresses, brokerName, cluster, enableActingMaster, zoneName };

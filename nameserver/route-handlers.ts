@@ -102,7 +102,7 @@ export function routeHandlers(
   };
 }
 
-/** Builds each list once for each state of the routes. The answers are spread over several turns. */
+/** Caches each list until the routes change. The answers are spread over several turns. */
 function sharedLists({ clock, routes }: NameServerParts) {
   const queue = new TurnQueue<{ body: Buffer }>(
     clock,

@@ -45,7 +45,7 @@ export function topicsOfCluster({ clusters: all, topics }: Routes, cluster: stri
     .map(([topic]) => topic);
 }
 
-/** Selects topics by the flags of the first broker that has them. */
+/** Selects topics by their unit flags, as registered by the first broker that has the topic. */
 export function unitTopics({ topics }: Routes, kind: UnitKind): string[] {
   return [...topics.entries()]
     .filter(([, queues]) => {
@@ -55,7 +55,7 @@ export function unitTopics({ topics }: Routes, kind: UnitKind): string[] {
     .map(([topic]) => topic);
 }
 
-/** Cluster and broker names are topics too. Clients ask `brokerAddr`, any broker, for the rest. */
+/** Lists cluster and broker names, which are topics too. Clients ask `brokerAddr` for the others. */
 export function systemTopics({ clusters: all, groups }: Members): TopicList {
   const names = [...all].flatMap(([cluster, brokers]) => [cluster, ...brokers]);
   const [group] = groups.values();

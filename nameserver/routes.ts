@@ -28,10 +28,9 @@ import { type LiveBroker, LiveBrokers } from './live-brokers.ts';
 export const MASTER_ID = 0;
 /** Heartbeat timeout of brokers that do not send their own. */
 const TIMEOUT_MS = 120_000;
-/** The limit of brokers is the limit of queue entries, divided by this number. */
+/** `entriesMax` divided by this number is the maximum number of brokers. */
 const ENTRIES_A_BROKER = 16;
 
-/** One broker process. */
 export interface BrokerIdentity {
   readonly cluster: string;
   readonly brokerName: string;
@@ -47,10 +46,13 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly haServerAddr: string;
   readonly zoneName: string | undefined;
   readonly timeoutMs: number | undefined;
-  /** Undefined from brokers without this feature: it is then off, and there is no prime slave. */
+  /**
+   * Undefined for brokers that lack this feature. The feature is then off, and no slave registers
+   * topics.
+   */
   readonly enableActingMaster: boolean | undefined;
   readonly dataVersion: DataVersion;
-  /** True if the broker says that it has more topics. */
+  /** True if the broker has more topics than this registration lists. */
   readonly isPart: boolean | undefined;
   /** Topic names, separated by commas. */
   readonly deletedTopics?: string | undefined;
@@ -70,18 +72,18 @@ export interface BrokerRegistration extends BrokerIdentity {
 /** The lowest id of a group has changed, which its members may want to know. */
 export interface MinIdChange {
   readonly group: BrokerGroup;
-  /** Absent if the reason is a new broker. */
+  /** The address of the broker that has left; absent if a new broker caused the change. */
   readonly offlineAddr?: string;
   readonly haServerAddr?: string;
 }
 
 export type RegisterOutcome =
   | { readonly kind: 'registered'; readonly master?: Master; readonly minIdChange?: MinIdChange }
-  /** An older state of a master that has already registered a newer one. */
+  /** The registration is older than one that the group's master has already sent. */
   | { readonly kind: 'stale' }
-  /** The group is registered by the brokers of the site with this name. */
+  /** The group is already registered by the brokers of another site, `siteName`. */
   | { readonly kind: 'otherSite'; readonly siteName: string }
-  /** The broker sent a single topic before its first complete table, or there is no room for it. */
+  /** There is no room for the broker, or it sent a single topic before its first complete table. */
   | { readonly kind: 'refused' };
 
 interface Master {
@@ -107,9 +109,9 @@ export class Routes {
   /** Grows whenever a list of topics may have changed. */
   listVersion = 0;
 
-  /** The number of brokers and topics that were left out since the last error in the log. */
+  /** Number of brokers and topics that were dropped at the limit since this was last logged. */
   leftOutCount = 0;
-  /** The queue entries of all topics. */
+  /** Total number of queue entries in all topics. */
   entryCount = 0;
 
   readonly entriesMax: number;
@@ -250,7 +252,10 @@ export class Routes {
     });
   }
 
-  /** Brokers have a separate limit, so that a new master can register while the topics are at theirs. */
+  /**
+   * Brokers have a separate limit, so that a new master can register even if the topic limit is
+   * reached.
+   */
   #lacksRoomFor({ brokerAddr, cluster }: BrokerIdentity): boolean {
     const isFull = this.live.size * ENTRIES_A_BROKER >= this.entriesMax;
     if (!isFull || this.live.find(cluster, brokerAddr) !== undefined) return false;
@@ -258,7 +263,7 @@ export class Routes {
     return true;
   }
 
-  /** Whether another address has the id with a newer state, which an older state must not replace. */
+  /** Whether another address has registered this broker id with a newer state. */
   #isStale(
     group: BrokerGroup | undefined,
     { cluster, brokerId, brokerAddr, dataVersion }: BrokerRegistration,
@@ -270,8 +275,8 @@ export class Routes {
   }
 
   /**
-   * The brokers of two sites have the same ids, so a group holds the brokers of one site only. Only a
-   * master of the other site replaces them. Returns the name of their site if they stay.
+   * Keeps only one site's brokers in a group, because both sites use the same ids. Only a master from
+   * the other site replaces them. If they stay, returns the name of their site.
    */
   #keepOneSite(
     group: BrokerGroup | undefined,
@@ -285,7 +290,7 @@ export class Routes {
     return undefined;
   }
 
-  /** The broker that was elected last says whether its site is the primary. */
+  /** Records whether this site is the group's primary. The most recently elected broker decides. */
   #notePrimary(group: BrokerGroup, registration: BrokerRegistration): void {
     const { brokerId, cluster, dataVersion, primaryAddr: address } = registration;
     const epoch = Number(dataVersion.stateVersion);
@@ -293,7 +298,7 @@ export class Routes {
     if (brokerId === MASTER_ID) delete group.primary;
     else if (address && !this.#isStale(group, { ...registration, brokerId: MASTER_ID })) {
       group.primary = { address, epoch, isGuessed: registration.isPrimaryGuessed === true };
-      // A former master's address normally stays until a successor replaces it, but this site has none.
+      // Remove the former master now. Normally a successor replaces it, but a standby has no master.
       this.live.remove(cluster, group.addresses.get(MASTER_ID) ?? '');
       group.addresses.delete(MASTER_ID);
     }
@@ -343,7 +348,8 @@ export class Routes {
   }
 
   #isNewVersion({ cluster, brokerAddr, dataVersion, primaryAddr }: BrokerRegistration): boolean {
-    // The broker may have sent this version as an ordinary slave, whose topics are ignored.
+    // At a standby, every version is new: the broker may have sent it as a slave, whose topics are
+    // ignored.
     if (primaryAddr !== undefined) return true;
     const before = this.live.find(cluster, brokerAddr)?.dataVersion;
     return before === undefined || !isSameVersion(before, dataVersion);
@@ -359,8 +365,8 @@ export class Routes {
   }
 
   /**
-   * Some registrations contain only new topics, and do not always say so. A complete table is
-   * recognized by the topic that each broker keeps under its own name.
+   * Removes deleted topics, and topics that a complete table lacks. Partial tables are not always
+   * marked, so a complete table is recognized by the topic that each broker has under its own name.
    */
   #dropMissing(registration: BrokerRegistration): void {
     const { brokerName, cluster, topics, mappings, isPart, deletedTopics } = registration;
@@ -410,7 +416,7 @@ export class Routes {
     }
   }
 
-  /** Whether a slave acts for the group's lost master. It accepts no writes. */
+  /** Whether a slave acts as master because the master is gone. An acting master accepts no writes. */
   #hasActingMaster(brokerName: string): boolean {
     const group = this.groups.get(brokerName);
     return group?.enableActingMaster === true && minId(group) !== MASTER_ID;

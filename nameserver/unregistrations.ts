@@ -33,7 +33,7 @@ export class Unregistrations {
     return true;
   }
 
-  /** Call it before a registration, so that an earlier removal of the address cannot undo that. */
+  /** Call this before a registration, so that a queued removal of the address cannot undo it. */
   flush(): void {
     const brokers = this.#waiting;
     if (brokers.length === 0) return;

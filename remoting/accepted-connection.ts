@@ -31,7 +31,7 @@ const TLS_ONLY_JSON = `${JSON.stringify({ code: 'BAD_REQUEST', message: `${TLS_O
 const TLS_ONLY_RESPONSE = `HTTP/1.1 400 \r\ncontent-type: application/json\r\nconnection: close\r\ncontent-length: ${TLS_ONLY_JSON.length}\r\n\r\n${TLS_ONLY_JSON}`;
 const NOTHING = Buffer.alloc(0);
 
-/** Takes a connection over. The returned callbacks get all bytes, from the preface or first request on. */
+/** Takes over a connection. The returned callbacks get all its bytes, from the first one on. */
 export type HttpAcceptor = (
   connection: Connection,
   remote: Address,
@@ -50,7 +50,7 @@ export interface AcceptedParts {
   readonly http1: HttpAcceptor | undefined;
   /** Called when a TLS handshake begins. */
   readonly onTls: (channel: ServerConnection) => void;
-  /** The connection of this channel now belongs to the HTTP server. */
+  /** Called when the channel's connection has been handed to the HTTP server. */
   readonly release: (channel: ServerConnection) => void;
   /** Records why the connection is about to be closed. */
   readonly refuse: (channel: ServerConnection, reason: string) => void;
@@ -161,7 +161,7 @@ export class AcceptedConnection implements ConnectionEvents {
 
   #beginFrames(bytes: Buffer): void {
     const isRefused = this.#parts.tls?.isEnforced === true && !this.#isSecure;
-    // Only a whole request can be answered with the reason.
+    // Wait for the whole request, so that the refusal can be sent as its answer.
     const frameBytes = bytes.length < 4 ? 4 : 4 + bytes.readUInt32BE(0);
     if (isRefused && bytes.length < frameBytes && frameBytes <= AWAITED_BYTES_MAX) {
       this.#buffer(bytes);
@@ -209,7 +209,7 @@ export class AcceptedConnection implements ConnectionEvents {
     this.#endWaiting();
     if (!this.#channel.closed) this.#parts.refuse(this.#channel, reason);
     this.#channel.destroy();
-    // During a handshake, the TLS stream gets the close event and the channel does not.
+    // Close the channel directly: during a handshake, only the TLS stream gets the close event.
     this.#channel.events.onClose();
   }
 }

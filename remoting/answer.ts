@@ -11,7 +11,7 @@ import { DiskError, NetworkError, type Runtime } from '../runtime/mod.ts';
 import type { Channel } from './channel.ts';
 import { type Outgoing, toCommand } from './command-to-send.ts';
 
-/** Has no details, because the text of an exception may quote the data of other clients. */
+/** The answer for a bug. It has no details, because an exception may quote other clients' data. */
 export const INTERNAL_ERROR = {
   code: responseCodes.SYSTEM_ERROR,
   remark: 'Cannot serve the request: the server had an internal error, which its log describes',
@@ -30,7 +30,7 @@ export function answer(
   connection.send(toCommand(outcome, command.opaque, ANSWER_FLAG, command.serialization));
 }
 
-/** The answer for a refusal, or for a failed disk or network. Undefined for other errors: they are bugs. */
+/** The answer for a refusal, or a disk or network error. Undefined for other errors (bugs). */
 export function refusalOf(error: unknown): Outgoing | undefined {
   if (error instanceof Failure) {
     return { code: error.code, remark: error.message, fields: error.fields };
@@ -39,7 +39,7 @@ export function refusalOf(error: unknown): Outgoing | undefined {
   return { code: responseCodes.SYSTEM_ERROR, remark: error.message };
 }
 
-/** The answer for any error of a request. A failed disk or network is logged, and a bug is contained. */
+/** The answer for any error of a request. Logs disk and network errors, and contains bugs. */
 export function refusalFor(
   { internalErrors, log }: Pick<Runtime, 'internalErrors' | 'log'>,
   request: string,

@@ -33,7 +33,7 @@ import type { PausedInput, Turn } from './turn.ts';
 /** A frame at least this large is lent to the connection instead of copied into the output. */
 const LENT_FRAME_BYTES = 65_536;
 const DISCONNECT_FACTOR = 4;
-/** In a long turn, this many frames of a connection are handled, or fewer if they are costly. */
+/** Number of frames that one connection may have handled in a long turn; fewer if costly. */
 const FRAMES_A_SHARE = 16;
 
 export interface ChannelLimits {
@@ -57,7 +57,7 @@ export interface ChannelParts {
 }
 
 export abstract class Channel extends Outbox implements PausedInput {
-  /** Only the connection may call these. */
+  /** Callbacks that only the underlying connection may call. */
   readonly events: ConnectionEvents = {
     onData: (bytes) => this.#onData(bytes),
     onDrain: () => this.#onDrain(),
@@ -65,10 +65,10 @@ export abstract class Channel extends Outbox implements PausedInput {
   };
   /** The address of the peer, or the client address in its PROXY header. */
   remote: Address;
-  /** Sweeps since something was read or written: counting them needs no clock on the hot path. */
+  /** Number of idle sweeps since the last read or write. Counting them avoids clock reads. */
   quietSweeps = 0;
   isSingle = false;
-  /** The account that pays for the input. A channel without an account never waits for tenants. */
+  /** The tenant account that is charged for the input. Without one, input never waits. */
   account: TimeAccount | undefined;
 
   readonly #limits: ChannelLimits;
@@ -81,23 +81,23 @@ export abstract class Channel extends Outbox implements PausedInput {
   readonly #cost = new Cost();
   /** The kind of the request that has just arrived in a busy turn. */
   #nextKind = NO_KIND;
-  /** The last request that was timed. */
+  /** The kind and duration of the last request that was timed. */
   #lastKind = NO_KIND;
   #lastMs = 0;
   #isResumingCostly = false;
   #isShareUsed = false;
   #shareFrames = 0;
   #shareStartMs = 0;
-  /** The channel has waited in line, so its next request is not put off even if it is costly. */
+  /** Whether the channel has already waited in line. Then even a costly request runs next. */
   #hasWaited = false;
   /** Requests that `goOn` has put off. No input is handled before them. */
   #resumed: (() => void)[] | undefined;
   #paused = false;
-  /** From `close` or `destroy` on, input is ignored and nothing more is sent. */
+  /** Set by `close` or `destroy`. Input is then ignored, and nothing more is sent. */
   #ending = false;
-  /** Nothing can be written any more. */
+  /** Whether nothing can be written any more. */
   #dead = false;
-  /** The connection has ended. */
+  /** Whether the connection has ended. */
   #closed = false;
 
   constructor(connection: Connection, turn: Turn, parts: ChannelParts) {
@@ -118,16 +118,16 @@ export abstract class Channel extends Outbox implements PausedInput {
     };
   }
 
-  /** A whole frame, valid during the call. May throw `MalformedFrame`. */
+  /** Gets a whole frame, which is valid during the call. May throw `MalformedFrame`. */
   protected abstract onFrame(buffer: Buffer, start: number, end: number): void;
-  /** The peer sent something malformed, and the connection is about to be closed. */
+  /** Called when the peer has sent malformed data, just before the connection is closed. */
   protected abstract onMalformed(reason: string): void;
   protected abstract onEnd(): void;
 
-  /** After each read, with its size. May throw `MalformedFrame`. */
+  /** Called after each read, with its size. May throw `MalformedFrame`. */
   protected onRead(_bytes: number): void {}
 
-  /** True: it has taken the bytes, and passes them to `serveInput`, at the latest in `beforeEnd`. */
+  /** A subclass may take the bytes and return true. It must call `serveInput` by `beforeEnd`. */
   protected divertInput(_bytes: Buffer): boolean {
     return false;
   }
@@ -156,7 +156,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     return Math.max(ms < COSTLY_MS ? 0 : ms, this.#cost.expectedMs);
   }
 
-  /** Records a frame that may be costly. After a costly frame, the rest of the share may have to wait. */
+  /** Records a frame's duration. After a costly frame, this connection's turn may be over. */
   noteTime(kind: number, ms: number): void {
     this.turn.kindCosts.note(kind, ms);
     this.#lastKind = kind;
@@ -164,7 +164,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#isShareUsed = ms >= COSTLY_MS;
   }
 
-  /** Whether its input waits for the server, not for the peer. */
+  /** Whether reading is paused because the server is busy, not because the peer is slow. */
   get isPutOff(): boolean {
     return this.#paused && this.waitingBytes === 0;
   }
@@ -182,7 +182,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     return this.#dead;
   }
 
-  /** Whether a call of this side waits for its answer. */
+  /** Whether a request from this side is waiting for its answer. */
   get hasCalls(): boolean {
     return this.#calls.size > 0;
   }
@@ -191,7 +191,6 @@ export abstract class Channel extends Outbox implements PausedInput {
     return this.#calls.has(opaque);
   }
 
-  /** Both addresses, for log lines. */
   get facts(): Facts {
     return { remote: formatAddress(this.remote), local: formatAddress(this.local) };
   }
@@ -206,7 +205,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.put(command);
   }
 
-  /** Adds a command to the output, however much waits there. */
+  /** Adds a command to the output, regardless of the output limit. */
   protected put(command: Command): void {
     const frame = this.#encode(command);
     if (frame === undefined) return;
@@ -241,7 +240,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.send(toCommand(request, this.#calls.nextOpaque(), ONEWAY_FLAG));
   }
 
-  /** An answer to one of our calls. */
+  /** Passes an answer to the call that waits for it. */
   settle(answer: Command): void {
     if (isResponse(answer)) this.#calls.settle(answer);
   }
@@ -256,18 +255,17 @@ export abstract class Channel extends Outbox implements PausedInput {
   close(): void {
     if (this.#ending) return;
     this.#ending = true;
-    // Wait for the end of the turn: only then is the work done that the answers confirm.
+    // Close at the end of the turn, when the work that the answers confirm has been done.
     this.mark();
   }
 
-  /** Ends the connection now. */
   destroy(): void {
     this.#ending = true;
     this.#dead = true;
     this.connection.destroy();
   }
 
-  /** Writes to `connection` from now on, which is TLS on top of the previous connection. */
+  /** Switches output to `connection`, which is TLS on top of the previous connection. */
   moveTo(connection: Connection): void {
     this.connection = connection;
   }
@@ -293,8 +291,8 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   /**
-   * Runs the rest of a request that has waited for something. Thousands of requests may end their wait
-   * at the same moment, so they take turns like new requests, and keep their order.
+   * Resumes a request that has waited for something, by calling `rest`. Thousands of requests may
+   * resume at the same moment, so they take turns like new requests, and keep their order.
    */
   goOn<T>(mayBeCostly: boolean, rest: () => T | Promise<T>): T | Promise<T> {
     this.turn.schedule();
@@ -317,7 +315,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#paused = false;
     this.#hasWaited = true;
     this.#cut(undefined);
-    // The held-back frames may have paused the channel again. TLS reads on after each `resume`.
+    // Check again: the held-back frames may have paused the channel, and TLS reads after any `resume`.
     if (!(this.#paused as boolean) && !this.waitsForMemory) this.connection.resume();
     this.#mayReadOn();
   }
@@ -355,19 +353,19 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.onEnd();
   }
 
-  /** Input could not be cut into frames, or an answer not encoded. The connection ends next. */
+  /** Called for a bug in cutting frames or encoding an answer, just before the connection ends. */
   protected onBug(error: unknown): void {
     throw error;
   }
 
-  /** Delivers frames. Without `bytes`, it delivers the frames that were held back. */
+  /** Delivers the frames in `bytes`, or the held-back frames if `bytes` is undefined. */
   #cut(bytes: Buffer | undefined): void {
     this.turn.schedule();
     this.#shareStartMs = this.#clock.monotonicMs();
     try {
       if (bytes === undefined) {
         this.cutter.resume(this.#onFrame);
-        // A tenant waits again soon, and new buffers would cause full garbage collections.
+        // A limited tenant keeps its buffer: it waits again soon, and new buffers cause full GCs.
         if (this.account?.isLimited !== true) this.cutter.trim();
       } else {
         this.#putOffIfBacklog(bytes);
@@ -382,7 +380,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     }
   }
 
-  /** A header that repeats what a peer has sent may not fit its format. */
+  /** Closes the connection if encoding fails, as it may for a header that echoes a peer's data. */
   #encode(command: Command): EncodedCommand | undefined {
     try {
       return new EncodedCommand(command);
@@ -433,8 +431,9 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   /**
-   * A few clients that never pause must not delay other clients or the server's heartbeats. A costly
-   * client waits before its next request is read, so that the request needs no memory meanwhile.
+   * Whether this connection may continue in this turn. If not, it waits in line, so that a few busy
+   * clients do not delay other clients or the server's heartbeats. A costly client waits before its
+   * next request is read, so that the request needs no memory meanwhile.
    */
   #takeNextShare(): boolean {
     const nowMs = this.#endShare();
@@ -443,7 +442,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     return false;
   }
 
-  /** Returns the present time. */
+  /** Records the time that this connection has used, and returns the current time. */
   #endShare(): number {
     const nowMs = this.#clock.monotonicMs();
     this.#cost.note((nowMs - this.#shareStartMs) / this.#shareFrames);

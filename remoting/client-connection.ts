@@ -17,11 +17,10 @@ import type { Turn } from './turn.ts';
 /** A server that leaves this many commands in the queue is disconnected. */
 const QUEUED_MAX = 100_000;
 
-/** The interface through which a connection calls its client. */
 export interface ClientConnectionOwner {
   /** If present, this function gets all frames. Their bytes are valid during the call. */
   readonly onFrame?: ((buffer: Buffer, start: number, end: number) => void) | undefined;
-  /** A request or a notice of the server. */
+  /** Called for a request or a notice from the server. */
   onRequest(command: Command, connection: ClientConnection): void;
   onMalformed(connection: ClientConnection, reason: string): void;
   onEnd(connection: ClientConnection): void;
@@ -33,7 +32,6 @@ interface Queued {
 }
 
 export class ClientConnection extends BudgetedChannel {
-  /** The credentials with which the client signs its requests. */
   readonly credentials: Credentials | undefined;
   readonly #owner: ClientConnectionOwner;
   readonly #queue: Queued[] = [];
@@ -88,7 +86,7 @@ export class ClientConnection extends BudgetedChannel {
       this.#owner.onFrame(buffer, start, end);
       return;
     }
-    // The caller that waits for the answer runs after the buffer has been reused.
+    // Detach the bytes, because the waiting caller runs after the buffer has been reused.
     const command = decodeCommand(this.cutter.detach(buffer, start, end));
     if (isResponse(command)) this.settle(command);
     else this.#owner.onRequest(command, this);

@@ -23,8 +23,8 @@ export interface Outgoing {
 }
 
 /**
- * Builds the whole command. Its language is JAVA, like that of the servers that clients were tested
- * with: some decoders know a fixed list of languages and fail on any other.
+ * Builds the whole command. Its language is JAVA, as for RocketMQ's servers, because some clients know
+ * a fixed list of languages and fail on any other.
  */
 export function toCommand(
   outgoing: Outgoing,

@@ -24,7 +24,7 @@ import type { ServerConnection } from './server-connection.ts';
 export const OPEN_REQUESTS_MAX = 4096;
 
 export interface DispatchHooks {
-  /** For a server whose requests have large bodies. */
+  /** Limits the memory of waiting requests. Needed if requests have large bodies. */
   readonly waitingBodies?: WaitingBodies;
   /** Called after every request with its response code, also for oneway requests. */
   readonly onDone?: (
@@ -36,7 +36,6 @@ export interface DispatchHooks {
 }
 
 export interface Dispatcher {
-  /** Whether `code` has a handler. */
   knows(code: number): boolean;
   /**
    * Sends the answer, now or later. If `refusal` is given, it is the answer. `command` must not be
@@ -53,7 +52,7 @@ interface Entry {
   readonly handler: Handler<RequestTable, string>;
 }
 
-/** Rows without a handler are answered like unknown codes. */
+/** A request type without a handler is answered like an unknown code. */
 export function dispatcher<T extends RequestTable>(
   runtime: DispatchRuntime,
   table: T,

@@ -6,7 +6,7 @@
  */
 export type Opening = 'frames' | 'TLS' | 'PROXY protocol' | 'HTTP' | 'HTTP/2' | 'something else';
 
-/** Leaves room for a frame limit raised above 16 MiB. */
+/** The highest first byte of a frame. It allows for a frame limit raised above 16 MiB. */
 const FRAME_FIRST_BYTE_MAX = 0x0c;
 const TLS_HANDSHAKE = 0x16;
 export const PROXY_V1 = Buffer.from('PROXY ');
@@ -21,7 +21,7 @@ const starts: readonly (readonly [Opening, Buffer])[] = [
   ),
 ];
 
-/** Undefined if more bytes are needed. The length of the longest signature is always enough. */
+/** Returns undefined if more bytes are needed. The longest signature is always enough. */
 export function detectProtocol(bytes: Buffer): Opening | undefined {
   const [first] = bytes;
   if (first === undefined) return undefined;

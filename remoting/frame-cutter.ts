@@ -1,11 +1,11 @@
 /**
  * Cuts a byte stream into frames.
  *
- * A frame that is complete within one read is delivered in place, as a span of the borrowed buffer;
- * only a frame cut by the end of a read is copied, into a side buffer, until its end arrives.
+ * A frame that is complete within one read is delivered in place, as a span of the borrowed buffer.
+ * Only a frame that spans several reads is copied into a side buffer, until its end arrives.
  *
- * Invariant: without `makeRoom`, the side buffer is at most twice as large as the bytes that have
- * arrived for it. So a length word alone allocates nothing.
+ * Invariant: unless `makeRoom` is called, the side buffer is at most twice as large as the bytes that
+ * have arrived for it. So a length word alone allocates nothing.
  */
 import { MalformedFrame } from '../protocol/mod.ts';
 
@@ -17,9 +17,7 @@ const SIDE_BYTES_MIN = 1024;
 const DETACHED_BYTES_MIN = 16_384;
 const NOTHING = Buffer.alloc(0);
 
-/**
- * Receives the frame `buffer[start, end)`, valid during the call. False holds back later frames.
- */
+/** Gets the frame `buffer[start, end)`, valid during the call. Return false to hold back the rest. */
 export type OnFrame = (buffer: Buffer, start: number, end: number) => boolean;
 
 export class FrameCutter {
@@ -41,19 +39,19 @@ export class FrameCutter {
     return this.#side.length;
   }
 
-  /** The whole length of the frame that has arrived in part; 0 if there is none. */
+  /** The full length of the frame that has partly arrived; 0 if there is none. */
   get unfinishedBytes(): number {
     const hasLength = !this.#heldBack && this.#sideBytes >= PREFIX_BYTES;
     return hasLength ? this.#frameBytes(this.#side, 0) : 0;
   }
 
-  /** How many bytes come before the start of the next frame; infinite if that is not known. */
+  /** Number of bytes that the partial frame still lacks; infinite if its length is unknown. */
   get missingBytes(): number {
     if (this.#sideBytes === 0) return 0;
     return (this.unfinishedBytes || Number.POSITIVE_INFINITY) - this.#sideBytes;
   }
 
-  /** The start of the first frame that `bytes` complete or may complete; undefined if there is none. */
+  /** Returns the first bytes of the next frame if `bytes` may complete it; else undefined. */
   completedBy(bytes: Buffer): Buffer | undefined {
     const all = this.#sideBytes + bytes.length;
     if (this.#heldBack || all < PREFIX_BYTES) return undefined;
@@ -71,7 +69,7 @@ export class FrameCutter {
     if (this.unfinishedBytes > this.#side.length) this.#grow(this.unfinishedBytes);
   }
 
-  /** Drops all bytes. Returns the first frame without its body, if that much had arrived. */
+  /** Drops all bytes. Returns the first frame's header, if all of the header had arrived. */
   abandon(): Buffer | undefined {
     const hasLength = this.#sideBytes >= PREFIX_BYTES;
     const end = hasLength ? PREFIX_BYTES + (this.#side.readInt32BE(4) & 0xffffff) : Infinity;
@@ -114,7 +112,7 @@ export class FrameCutter {
     this.push(waiting, onFrame);
   }
 
-  /** Call it in `onFrame`. Returns the frame in lasting memory, without another copy if it is large. */
+  /** Call this in `onFrame` to keep a frame. A large frame is returned without another copy. */
   detach(buffer: Buffer, start: number, end: number): Buffer {
     const frame = buffer.subarray(start, end);
     const fillsSide = buffer === this.#side && 2 * end > buffer.length;
@@ -123,7 +121,6 @@ export class FrameCutter {
     return frame;
   }
 
-  /** Frees the side buffer if it is empty. */
   trim(): void {
     if (this.#sideBytes === 0) this.#side = NOTHING;
   }

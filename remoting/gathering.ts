@@ -14,28 +14,28 @@ const WINDOW_PERIODS = 50;
 const WINDOW_MS_MIN = 20;
 /** Gathering starts if it would join at least this many turns into one. */
 const TURNS_JOINED_MIN = 2;
-/** If each client has more requests than this in a turn, the turn's own cost hardly counts. */
+/** If each client has more requests than this per turn, gathering would save little. */
 const TURN_REQUESTS_MAX = 8;
 /** Gathering stops if the request rate falls below this share of the rate without pauses. */
 const RATE_SHARE_MIN = 0.85;
 /** The same limit for a single client, whose rate varies more. */
 const CLIENT_SHARE_MIN = 0.7;
-/** A busy client has this many requests in a window. Pauses cost a slower client less than a third. */
+/** Requests per window from which a client is busy. Pauses cost slower clients under a third. */
 const BUSY_REQUESTS = 20;
 /** After this many windows the rate without pauses is measured again. */
 const WINDOWS_MAX = 50;
 /** While attempts fail, the number of windows between them doubles, up to this limit. */
 const BACKOFF_WINDOWS_MAX = 256;
 
-/** A client's requests in one span: a window without pauses, or all windows of an attempt. */
+/** Counts a client's requests in one measurement: without pauses, or in one gathering attempt. */
 export class ClientRequests {
   span = 0;
   count = 0;
-  /** The turn of its last request. */
+  /** The turn of the client's last request. */
   turn = -1;
   /**
-   * The client's pulls that waited for messages. The same number of requests is not counted, because a
-   * consumer that keeps up gets the same messages with fewer pulls.
+   * Number of the client's pulls that waited for messages. That many requests are not counted, because
+   * a consumer that keeps up gets the same messages with fewer pulls.
    */
   ahead = 0;
   /** Requests per millisecond without pauses; only for busy clients. */
@@ -47,14 +47,14 @@ export class Gathering {
   readonly #periodMs: () => number;
   #turnStartMs = 0;
   #windowStartMs = 0;
-  /** The number of this turn, and the turns of this window. */
+  /** The number of the current turn, and the count of turns in this window. */
   #turn = 0;
   #turns = 0;
-  /** The clients of each turn of this window, added up. */
+  /** The number of active clients per turn, summed over this window. */
   #visits = 0;
   /** Requests per millisecond without pauses. */
   #plainRate = 0;
-  /** Windows that are left with pauses; 0 if gathering is off. */
+  /** Remaining windows of the current gathering attempt; 0 if gathering is off. */
   #gatheringWindows = 0;
   /** Windows that are left until the next attempt. */
   #waitingWindows = 0;
@@ -64,13 +64,12 @@ export class Gathering {
   #spanStartMs = 0;
   readonly #busy: ClientRequests[] = [];
 
-  /** `periodMs`: the shortest time from one turn to the next while requests gather; 0 for never. */
+  /** `periodMs` returns the minimum time between turns while gathering; 0 turns it off. */
   constructor(clock: Pick<Clock, 'monotonicMs' | 'block'>, periodMs: () => number) {
     this.#clock = clock;
     this.#periodMs = periodMs;
   }
 
-  /** Call this for each request. */
   count(client: ClientRequests): void {
     if (client.turn !== this.#turn) this.#visits++;
     client.turn = this.#turn;

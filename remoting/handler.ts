@@ -23,9 +23,8 @@ export interface Request<T extends RequestTable, N extends RequestName<T>> {
   readonly connection: ServerConnection;
 }
 
-/** The members of an answer that are the same for every request. */
 interface Outcome {
-  /** Absent for success. An outcome that carries a header, such as "no new message", is no failure. */
+  /** Absent for success. Set it for a result that is not a failure, such as "no new message". */
   readonly code?: number;
   readonly remark?: string;
   readonly body?: Buffer;
@@ -44,7 +43,6 @@ export type Answer<T extends RequestTable, N extends RequestName<T>> =
   | Response<T, N>
   | typeof NO_ANSWER;
 
-/** Turns a request into its response, or throws a `Failure`. */
 export type Handler<T extends RequestTable, N extends RequestName<T>> = (
   request: Request<T, N>,
 ) => Answer<T, N> | Promise<Answer<T, N>>;

@@ -22,10 +22,10 @@ export class NameServerClient {
     this.follow(addresses);
   }
 
-  /** Uses another list from now on. */
+  /** Replaces the list of name servers. */
   follow(addresses: readonly string[]): void {
     this.#addresses = addresses;
-    // Clients that start together should not all use the first one.
+    // Start at a random name server, so that clients that start together are spread out.
     if (addresses.length > 0) this.#current = this.#random.below(addresses.length);
   }
 
@@ -56,7 +56,7 @@ export class NameServerClient {
     }
   }
 
-  /** Several calls may leave a failed server at once. Only the first call moves on to the next server. */
+  /** Moves on to the next server. If several calls fail at once, only the first moves on. */
   #leave(index: number): void {
     if (this.#current === index) this.#current = (index + 1) % Math.max(1, this.#addresses.length);
   }
@@ -67,7 +67,7 @@ export class NameServerClient {
     return Promise.all(calls);
   }
 
-  /** Undefined if no broker has the topic. After a guessed answer, asks the next name server. */
+  /** Undefined if no broker has the topic. If the answer is a guess, asks the next name server. */
   async findRouteData(topic: string, signal?: AbortSignal): Promise<TopicRouteData | undefined> {
     for (let tries = 1; ; tries++) {
       const { index, reply } = await this.#ask(nameServerRequests.GET_ROUTEINFO_BY_TOPIC, {
@@ -84,7 +84,7 @@ export class NameServerClient {
   }
 }
 
-/** With `needWaitForService`, a name server refuses routes for a while. RocketMQ has the same remark. */
+/** Detects a name server that still refuses routes (`needWaitForService`), also RocketMQ's. */
 function isStarting(error: unknown): boolean {
   return error instanceof RemoteRefusal && error.remark.includes('name server not ready');
 }

@@ -15,14 +15,14 @@ import type { Flushable, Turn } from './turn.ts';
 const OUTPUT_BYTES_MIN = 4096;
 /** A buffer that grew larger than this is not kept for the next turn. */
 const OUTPUT_BYTES_KEPT = 1_048_576;
-/** A turn of the event loop seldom reads from more connections. */
+/** Maximum number of pooled buffers. A turn seldom reads from more connections than this. */
 const FREE_OUTPUTS_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 
 export abstract class Outbox implements Flushable {
   /** The buffer for encoded answers. `reserve` may replace it, so read it after `reserve`. */
   output: Buffer = NOTHING;
-  /** The end of what has been encoded: the caller of `reserve` moves it. */
+  /** The end of the encoded bytes. The caller of `reserve` advances it. */
   outputEnd = 0;
 
   protected connection: Connection;
@@ -35,7 +35,7 @@ export abstract class Outbox implements Flushable {
   #unsentBytes = 0;
   /** The output buffer of an earlier write that is still being sent. */
   #aside: Buffer | undefined;
-  /** Becomes `output` when the present `output` has to be put aside. */
+  /** A spare buffer that becomes `output` when the current `output` has to be put aside. */
   #reusable: Buffer = NOTHING;
   /** The callbacks for lent buffers: the buffers of this turn, and those that are being sent. */
   #lenders: (() => void)[] = [];
@@ -46,7 +46,7 @@ export abstract class Outbox implements Flushable {
     this.turn = turn;
   }
 
-  /** Nothing can be written any more. */
+  /** Whether nothing can be written any more. */
   protected abstract readonly isDead: boolean;
   /** Called whenever all written bytes have been sent. */
   protected abstract emptied(): void;
@@ -56,7 +56,7 @@ export abstract class Outbox implements Flushable {
     return this.outputEnd - this.#segmentStart + this.#lentBytes + this.#unsentBytes;
   }
 
-  /** `waitingBytes`, and the room that is kept for later answers. */
+  /** The memory that the output holds: `waitingBytes`, plus free room in its buffers. */
   protected get outputBytes(): number {
     return this.waitingBytes + this.output.length - this.outputEnd + this.#reusable.length;
   }
@@ -129,7 +129,7 @@ export abstract class Outbox implements Flushable {
     this.#allLeft();
   }
 
-  /** Drops everything: the connection has ended. */
+  /** Drops all output. Call this when the connection has ended. */
   protected discard(): void {
     this.#dropTurn();
     this.#unsentBytes = 0;
@@ -140,13 +140,12 @@ export abstract class Outbox implements Flushable {
     release(lenders);
   }
 
-  /** Frees the buffer if it is empty. */
   protected trimOutput(): void {
     this.#reusable = NOTHING;
     if (this.outputEnd === 0 && this.#segments === undefined) this.output = NOTHING;
   }
 
-  /** Sharing makes memory grow with the connections of one turn, not with all connections. */
+  /** Returns the buffer to a pool, so that memory grows only with the connections of one turn. */
   #shareOutput(): void {
     const { freeOutputs } = this.turn;
     if (freeOutputs.length < FREE_OUTPUTS_MAX) freeOutputs.push(this.output);
@@ -170,10 +169,7 @@ export abstract class Outbox implements Flushable {
     this.#segmentStart = this.outputEnd;
   }
 
-  /**
-   * Segments keep the old buffer. Bytes that are in no segment yet move to the start of the new
-   * one.
-   */
+  /** Replaces `output` by a larger buffer. Segments keep the old one; the other bytes are moved. */
   #grow(bytes: number): void {
     const kept = this.outputEnd - this.#segmentStart;
     const size = Math.max(OUTPUT_BYTES_MIN, 2 * this.output.length, kept + bytes);

@@ -1,22 +1,22 @@
 /**
  * Sends oneway requests to peers that reply on connections of their own, as the nodes of a Raft group
- * do. So a connection counts as dead when no message has come from its peer for a while, and when
- * the peer has moved to another host.
+ * do. So a connection counts as dead if no message has come from its peer for a while, or if the peer
+ * has moved to another host.
  */
 import type { Clock } from '../runtime/mod.ts';
 import type { Outgoing } from './command-to-send.ts';
 import type { RemotingClient } from './remoting-client.ts';
 
 /**
- * After a network partition, data written to an old connection may take minutes to arrive. A new
- * connection works at once.
+ * Reconnect after this much silence. After a network partition, data on an old connection may take
+ * minutes to arrive, but a new connection works at once.
  */
 const SILENT_MS_MAX = 2000;
 
 interface Contact {
   /** The time of the peer's last message, or when the connection to it was last dropped. */
   lastMs: number;
-  /** Where requests were sent to. */
+  /** The address that requests were last sent to. */
   address?: string;
   /** The host from which the peer's last message came. */
   host?: string;

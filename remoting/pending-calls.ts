@@ -19,7 +19,6 @@ interface PendingCall {
 export interface CallLimits {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Notifies the connection that the call has timed out. */
   readonly onTimeout?: (() => void) | undefined;
 }
 
@@ -46,7 +45,7 @@ export class PendingCalls {
     return this.#opaque;
   }
 
-  /** Settles with the answer to `opaque`. `what` names the call in errors. */
+  /** Waits for the answer to the request `opaque`. `what` names the call in errors. */
   wait(opaque: number, what: string, limits: CallLimits): Promise<Command> {
     const { timeoutMs, signal, onTimeout } = limits;
     if (signal?.aborted === true) return Promise.reject(signal.reason as Error);
@@ -70,7 +69,7 @@ export class PendingCalls {
     });
   }
 
-  /** False when no call waits for this answer: it came too late, or there was no such request. */
+  /** Returns false if no call waits for this answer: it is late, or was never requested. */
   settle(answer: Command): boolean {
     const call = this.#take(answer.opaque);
     call?.resolve(answer);

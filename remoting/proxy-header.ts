@@ -10,11 +10,11 @@ import { PROXY_V1, PROXY_V2 } from './first-bytes.ts';
 
 export interface ProxyHeader {
   readonly bytes: number;
-  /** Undefined if the sender connects for itself, or for a client without an address. */
+  /** The client's address; undefined if the balancer connects for itself or knows no address. */
   readonly source: Address | undefined;
 }
 
-/** Includes the line end, and has room for two IPv6 addresses written in full. */
+/** Maximum size of a version 1 header, with two full IPv6 addresses and the line end. */
 const V1_BYTES_MAX = 107;
 /** The length field allows 64 KiB, but the addresses and a few extensions fit in this size. */
 const V2_BYTES_MAX = 4096;
@@ -62,7 +62,7 @@ function readBinary(bytes: Buffer): ProxyHeader | undefined {
   return { bytes: end, source: { host, port } };
 }
 
-/** IPv6 in its shortest form, as every other address has it. */
+/** Normalizes an IP address, so that IPv6 has its shortest form, as everywhere else. */
 function plainIp(host: string, line: string): string {
   try {
     return formatIp(parseIp(host));

@@ -22,7 +22,7 @@ export class RemoteRefusal extends Error {
   }
 }
 
-/** The broker has done nothing, and new routes lead to the other site. */
+/** Whether a standby refused the request. It has done nothing; new routes lead to the primary. */
 export function isStandbyRefusal(error: unknown): boolean {
   return error instanceof RemoteRefusal && error.answer.fields['isStandby'] === 'true';
 }

@@ -41,38 +41,36 @@ export interface RemotingClientOptions {
    * this is absent, the requests are dropped.
    */
   readonly onRequest?: (command: Command, connection: ClientConnection) => void;
-  /** Gets every frame undecoded, for a caller that writes its requests itself. No call is answered. */
+  /** Gets every frame undecoded, for a caller that encodes its own requests. Calls never resolve. */
   readonly onFrame?: ClientConnectionOwner['onFrame'];
   /** Called for each new connection, also after a reconnect. */
   readonly onConnected?: (address: string) => void;
-  /** Shared with other clients. */
+  /** Connection and memory limits that this client shares with other clients. */
   readonly sharedLimits?: SharedLimits;
-  /** With `sharedLimits`: each kind of client has a share of the connections. */
+  /** The kind of this client. In `sharedLimits`, each kind has a share of the connections. */
   readonly kind?: string;
-  /** With `sharedLimits`: while it returns false, large answers stay unread. */
+  /** Large answers stay unread while this returns false. It needs `sharedLimits`. */
   readonly mayRead?: (frameBytes: number) => boolean;
-  /** Connects by TLS. */
   readonly tls?: ClientTls | undefined;
 }
 
-/** How long to wait, and a signal that ends the wait. */
 export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A request by its row of a table in `protocol/requests`. */
+/** A request that is described by a row of a table in `protocol/requests`. */
 export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'> {
   readonly header: Q;
   readonly body?: Buffer;
-  /** Fields beside the header. */
+  /** Additional fields that the header type does not have. */
   readonly fields?: Readonly<Record<string, string>> | undefined;
   readonly remark?: string | undefined;
   /** Codes that are accepted besides success. Any other code rejects with a `RemoteRefusal`. */
   readonly outcomes?: readonly number[];
   /** Completes "Cannot …" if the request is refused. */
   readonly what?: string;
-  /** Asks in the binary header form. */
+  /** Whether to send the header in the binary form. */
   readonly binary?: boolean;
 }
 
@@ -135,7 +133,7 @@ export class RemotingClient implements AsyncDisposable {
     this.#newestHeartbeats.set(connection, answer);
     const command = await answer;
     if (command.code !== responseCodes.GO_AWAY) return command;
-    // A repetition would undo the later heartbeat. The next heartbeat is the next chance to reconnect.
+    // Do not repeat a heartbeat that has a successor, which it would undo. Reconnect at the next one.
     if (this.#newestHeartbeats.get(connection) !== answer) {
       return { ...command, code: responseCodes.SUCCESS, remark: undefined };
     }
@@ -212,17 +210,15 @@ export class RemotingClient implements AsyncDisposable {
     }
   }
 
-  /** Addresses with a connection. */
   get connected(): string[] {
     return [...this.#connections.keys()];
   }
 
-  /** Where the connection to `address` leads, if there is one. */
+  /** The remote address of the connection to `address`, if there is a connection. */
   findRemote(address: string | Address): Address | undefined {
     return this.#connections.get(shown(address))?.remote;
   }
 
-  /** Ends the connection to `address`, if there is one. */
   disconnect(address: string | Address): void {
     this.#connections.get(shown(address))?.close();
     for (const [connection, key] of this.#former) if (key === shown(address)) connection.close();
@@ -244,7 +240,7 @@ export class RemotingClient implements AsyncDisposable {
     return [...this.#connections.values(), ...this.#former.keys()];
   }
 
-  /** New calls wait for the answer to a last heartbeat, so that they cannot overtake earlier calls. */
+  /** Replaces a connection. New calls wait for a last heartbeat, so they overtake no older call. */
   #replace(key: string, connection: ClientConnection, heartbeat: Outgoing): void {
     if (this.#connections.get(key) !== connection || connection.closed) return;
     this.#connections.delete(key);
@@ -330,7 +326,7 @@ export class RemotingClient implements AsyncDisposable {
     return client;
   }
 
-  /** A method, because it must be read again after every await. */
+  /** A method, so that the compiler does not assume that the value survives an `await`. */
   #isClosed(): boolean {
     return this.#closed;
   }

@@ -5,7 +5,6 @@ import { type HistogramSeries, histogram, type Meter } from '../metrics/mod.ts';
 import { isOneway, responseCodeName, responseCodes } from '../protocol/mod.ts';
 import type { DispatchHooks } from './dispatcher.ts';
 
-/** For a server's table of metrics. */
 export const requestMetrics = {
   rocketmq_rpc_latency_milliseconds: histogram(
     'Time from a request to its answer.',
@@ -25,7 +24,7 @@ export function timeRequests(
 
 export interface RequestKind {
   readonly isOneway?: boolean;
-  /** The request was held until an event or its timeout, like a long poll. */
+  /** Whether the request was held until an event or its timeout, like a long poll. */
   readonly hasWaited?: boolean;
 }
 

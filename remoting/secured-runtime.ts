@@ -54,8 +54,8 @@ export function secured(
 }
 
 /**
- * For a broker's calls to its controllers and its master, which are set up like the broker. Unless the
- * broker both enforces TLS and verifies servers, it falls back to plain connections.
+ * The runtime for a broker's calls to its controllers and its master, which have the same TLS setup. It
+ * falls back to plain connections, unless the broker both enforces TLS and verifies servers.
  */
 export function withinGroup(runtime: Runtime, settings: TlsSettings): Runtime {
   const isEnforced = settings['tls.server.mode'] === 'enforcing';
@@ -65,7 +65,7 @@ export function withinGroup(runtime: Runtime, settings: TlsSettings): Runtime {
   return overTls(runtime, isStrict ? tls : { ...tls, fallback: true });
 }
 
-/** For connections that carry the bytes of others, or that have their own handshake. */
+/** A runtime without TLS, for connections that relay bytes or do their own handshake. */
 export function plainOf(runtime: Runtime): Runtime {
   const { network } = runtime;
   return isSecured(network) ? { ...runtime, network: network.plain } : runtime;

@@ -16,19 +16,18 @@ import { BudgetedChannel, type BudgetedParts } from './limits/budgeted-channel.t
 import type { SignatureThread } from './signatures/signature-thread.ts';
 import type { Turn } from './turn.ts';
 
-/** The unsent output at which input stops while memory is short. */
+/** While memory is short, reading stops when this many bytes of output are unsent. */
 const TIGHT_OUTPUT_BYTES = 65_536;
 
-/** The time to accept and close a connection, and to collect its garbage, estimated. */
+/** Estimated time to accept and close a connection, including its garbage collection. */
 const OPENING_MS = { plain: 1, tls: 3 };
 
-/** The interface through which a connection calls its server. */
 export interface ConnectionOwner {
   onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void;
   onMalformed(connection: ServerConnection, reason: string): void;
   /** The answer for an exception in `work`. */
   refusalFor(work: string, error: unknown): Outgoing;
-  /** The memory budget needs the buffers of the connection. */
+  /** Called when the memory budget ends the connection to free its buffers. */
   onEvicted(connection: ServerConnection, bytesMax: number): void;
   onEnd(connection: ServerConnection): void;
 }
@@ -46,14 +45,14 @@ export interface ListenerOptions {
 }
 
 export class ServerConnection extends BudgetedChannel {
-  /** False until its first frame. */
+  /** False until the first frame has arrived. */
   isAdmitted = false;
-  /** Requests of this client that are still open after the turn in which they arrived. */
+  /** Number of this client's requests that are still open after the turn in which they came. */
   openRequests = 0;
   waitingBodyBytes = 0;
   /** The user of the current request, as the access check has found it; may be empty. */
   userName = '';
-  /** The key of the last request that the fast access check allowed, or of a tenant's large request. */
+  /** The key of the last request that passed the fast access check, or of a tenant's large one. */
   signingKey: SigningKey | undefined;
   /** Undefined without TLS. */
   tls: TlsPeer | undefined;
@@ -61,7 +60,7 @@ export class ServerConnection extends BudgetedChannel {
   isReplica = false;
   /** Whether the connection began with a PROXY header. */
   isProxied = false;
-  /** Whether its client was told to go on with a new connection. */
+  /** Whether the client was told to continue on a new connection. */
   wasSentAway = false;
   readonly recentRequests: ClientRequests = new ClientRequests();
 
@@ -92,7 +91,7 @@ export class ServerConnection extends BudgetedChannel {
     return this.#protectedRequests > 0;
   }
 
-  /** For a request that closes its own listener: the connection stays until `work` is done. */
+  /** Keeps the connection open until `work` is done, for a request that closes its own listener. */
   async keepOpenFor<T>(work: Promise<T>): Promise<T> {
     this.#protectedRequests++;
     try {
@@ -112,7 +111,7 @@ export class ServerConnection extends BudgetedChannel {
     this.turn.readOn(this);
   }
 
-  /** Call it while `frame` is served. The frame is served again after `end`, before all later frames. */
+  /** Serves the current `frame` again after `end`, before all later frames. */
   repeatAfter(end: Promise<void>, frame: Buffer): void {
     void this.holdInputUntil(
       end.catch((error: unknown) => {
@@ -145,7 +144,6 @@ export class ServerConnection extends BudgetedChannel {
     else this.account.shares.run(this.account, rest);
   }
 
-  /** Whether its listener serves `code`. */
   serves(code: number): boolean {
     const { codes } = this.listener;
     return codes === undefined || codes.has(code);
@@ -161,8 +159,8 @@ export class ServerConnection extends BudgetedChannel {
   }
 
   /**
-   * Ends the connection because the server is at a limit. `frame`, by default the unfinished one,
-   * is answered with the reason, unless the client does not read.
+   * Ends the connection because the server is at a limit. The request in `frame` (by default the
+   * unfinished one) is answered with the reason, unless the client does not read.
    */
   drop(reason: string, frame = this.cutter.abandon()): void {
     const request = this.waitingBytes === 0 ? findRequest(frame) : undefined;
@@ -209,7 +207,7 @@ export class ServerConnection extends BudgetedChannel {
     if (this.account !== before && before === this.account?.shares.newcomers) this.#payForOpening();
   }
 
-  /** The first answer waits in the line of the now known tenant. This slows a client that reconnects. */
+  /** Charges the tenant for the new connection, by delaying the first answer. This slows reconnects. */
   #payForOpening(): void {
     const { account } = this;
     if (account?.isLimited !== true) return;

@@ -63,12 +63,12 @@ import { type EndingTurn, Turn } from './turn.ts';
 
 /** The number of sweeps per `idleMs`. A connection is closed up to one sweep late. */
 const SWEEPS = 8;
-/** How long a peer may take to read its last answers. */
+/** How long a peer may take to read its last answers when the server closes. */
 const CLOSE_MS_MAX = 3000;
 /** How long a client of a closed listener may still wait for its answers. */
 const ANSWER_MS = 100;
 
-/** After this time, connections with much or costly input take turns. */
+/** When a turn has lasted this long, connections with much or costly input are put off. */
 const TURN_MS_MAX = 50;
 
 export interface ServerOptions {
@@ -84,9 +84,9 @@ export interface ServerOptions {
   readonly tlsConnectionsMax?: number;
   /** The limit for the buffers of all connections; by default derived from the limit of memory. */
   readonly bufferBytesMax?: number;
-  /** How long requests may wait for others, so that fewer turns handle them; by default 0. */
+  /** How long requests may be delayed, so that one turn handles several of them; by default 0. */
   readonly gatheringMs?: () => number;
-  /** For a server whose new clients cause much work: it accepts a burst of connections before it reads. */
+  /** Whether to accept a whole burst of connections before reading. Use it if clients are costly. */
   readonly acceptsFirst?: boolean;
   /** Accepts TLS connections. If it is absent, they are refused. */
   readonly tls?: ServerTls | undefined;
@@ -94,39 +94,39 @@ export interface ServerOptions {
   readonly isProxySender?: (peer: Address) => boolean;
 }
 
-/** Serves a request from its bytes. Returns false if it has done nothing: the dispatcher then serves it. */
+/** Serves a request from its bytes. Returns false, with no effect, to leave it to the dispatcher. */
 export type FastHandler = (
   scan: HeaderScan,
   buffer: Buffer,
   connection: ServerConnection,
 ) => boolean;
 
-/** `verifiedKey` is an earlier `signingKey` of the connection, if the frame is signed with it. */
+/** The fast access check. `verifiedKey` is a key that the frame is known to be signed with. */
 type FastAccess = (
   ...request: [...Parameters<FastHandler>, verifiedKey: SigningKey | undefined]
 ) => boolean;
 
 /**
- * Returns why a client may not make a request, or undefined if it may. After a promise the check is
- * called again, and the connection waits meanwhile. The body is valid during the call.
+ * Returns why a client may not make a request, or undefined if it may. If it returns a promise, the
+ * connection waits for it, and the check is then called again. The body is valid only during the call.
  */
 type AccessCheck = (command: Command, connection: ServerConnection) => Decision;
 type Decision = Failure | Promise<void> | undefined;
 
 export interface ServerParts {
   readonly dispatcher: Dispatcher;
-  /** Decides once for each request, before its handler. Absent: everything is allowed. */
+  /** Checks each request once, before its handler. If it is absent, everything is allowed. */
   readonly access?: AccessCheck | undefined;
   /** Called before a fast handler. If this check or the handler returns false, `access` decides. */
   readonly fastAccess?: FastAccess | undefined;
-  /** The code that checks the users gives each connection its account. */
+  /** Shares the server's time among tenants. The access check gives each connection its account. */
   readonly shares?: FairShares | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
   /** Runs once per turn, after the answers were sent. Its output is sent in the same turn. */
   readonly afterAnswers?: (turn: EndingTurn) => void;
-  /** While it returns true, requests above 4 KiB are held back. */
+  /** Requests above 4 KiB are held back while this returns true. */
   readonly hasBacklog?: () => boolean;
   /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
   readonly http2?: HttpAcceptor;
@@ -236,9 +236,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     return server;
   }
 
-  /**
-   * Another listener of the same server, perhaps for some codes only. Resolves with its address.
-   */
+  /** Adds a listener, which may serve only some codes. Resolves with its address. */
   async alsoListen(options: ListenerOptions): Promise<Address> {
     const listener = await this.#runtime.network.listen(options.address, (connection) =>
       this.accept(connection, options),
@@ -265,7 +263,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     client.account = shares?.newcomers;
     if (shares?.isShared) this.#runtime.network.noteShortTurns?.();
     this.#count(client, false);
-    // A full server closes silent connections, so it must see who is silent.
+    // A full server pauses no connection, because it must see which ones are silent to close them.
     if (this.#connectionLimit.hasRoom && shares?.isShared !== true) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();
     this.counts.connectionsAccepted++;
@@ -301,7 +299,6 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     await Promise.all([...this.#listeners.values()].map((listener) => listener.close()));
   }
 
-  /** The address of the first listener. */
   get address(): Address {
     const [listener] = this.#listeners.values();
     if (listener === undefined) throw new Error('Cannot tell the address: not listening yet');
@@ -402,7 +399,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     this.#dispatch(connection, buffer.subarray(start, end), asked, refusal);
   }
 
-  /** `asked` is the decoded request, and is given if `decided` is the result of its access check. */
+  /** If the access check has already run, `asked` is the decoded request and `decided` the result. */
   #dispatch(client: ServerConnection, frame: Buffer, asked?: Command, decided?: Decision): void {
     const { clock } = this.#runtime;
     const startMs = clock.monotonicMs();
@@ -443,7 +440,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   #dropForRoom(connection: ServerConnection, frame?: Buffer): void {
     const reason = `the server takes ${this.#connectionLimit.text}`;
     if (!connection.closed) this.#drop(connection, 'connections', reason, frame);
-    // Only a refused newcomer may linger: it still counts as silent.
+    // Close at once, except for a refused new client, which still counts as silent and may linger.
     if (frame === undefined) connection.destroy();
   }
 

@@ -23,7 +23,7 @@ export interface ClientTls {
   readonly verifiesServer: boolean;
   /** The name that the server's certificate must have; by default the dialled host. */
   readonly serverName?: string | undefined;
-  /** Whether a server with which the handshake fails is called without TLS. */
+  /** Whether to connect without TLS if the handshake fails. */
   readonly fallback?: boolean | undefined;
   /** The application protocols to offer (ALPN). */
   readonly protocols?: readonly string[];
@@ -89,7 +89,7 @@ interface Dial {
   readonly slices: SliceAllowance;
 }
 
-/** As `network.dial`, with the handshake inside of `timeoutMs`. */
+/** Like `network.dial`, but with a TLS handshake, which counts towards `timeoutMs`. */
 export async function dialTls(
   { network, clock }: Pick<Runtime, 'network' | 'clock'>,
   address: Address,
@@ -139,7 +139,7 @@ export async function dialTls(
   }
 }
 
-/** Node makes an error with this code when a connection ends before its handshake. */
+/** Whether the error means that the connection ended before its handshake. */
 function isReset(error: Error): boolean {
   return (
     error instanceof NetworkError ||
@@ -148,7 +148,7 @@ function isReset(error: Error): boolean {
   );
 }
 
-/** Until the connection is handed over, it can only close: a server never sends first. */
+/** Handles only a close before the handshake. No data can come, as a server never sends first. */
 function earlyCloseEvents(early: { hasEnded?: boolean }): ConnectionEvents {
   return {
     onData: () => undefined,

@@ -17,7 +17,7 @@ import { type SliceAllowance, SlicingConnection } from './limits/tls-writes.ts';
 import { readBorrowed } from './tls-input.ts';
 import { TlsSocketWriter } from './tls-socket-writer.ts';
 
-/** A record of TLS that is about full is likely a part of a large message. */
+/** A TLS record of this size is almost full, and so probably part of a large message. */
 const FULL_RECORD_BYTES = 16_000;
 
 export type BelowTls = ReleasedSocket | ConnectionDuplex;
@@ -50,7 +50,7 @@ export function connectionOverTls(
     slices === undefined
       ? new StreamConnection(socket, parts)
       : new SlicingConnection(socket, parts, slices);
-  // With a borrowed buffer, each `resume` would take more from a stream, however much is unread.
+  // Borrow no buffer over a stream: each `resume` would read more, however much is still unread.
   if (isDuplex) socket.on('data', (bytes: Buffer) => connection.input(bytes));
   else {
     readBorrowed(socket, (bytes) => {

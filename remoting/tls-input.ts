@@ -5,9 +5,9 @@ import type { TLSSocket } from 'node:tls';
 const decrypted = Buffer.allocUnsafeSlow(16_384);
 
 /**
- * Gives the decrypted input of `socket` to `onInput` as a borrowed buffer. Node's option `onread`
- * does that only for sockets that it opens itself, so this sets what the option would set. If this
- * undocumented access stops working, each part is allocated, which needs about 15 MiB more.
+ * Gives the decrypted input of `socket` to `onInput` as a borrowed buffer. Node's option `onread` does
+ * that only for sockets that Node opens itself, so this function sets the same internal fields. If this
+ * undocumented access stops working, each read allocates a buffer, which needs about 15 MiB more.
  */
 export function readBorrowed(socket: TLSSocket, onInput: (bytes: Buffer) => void): void {
   socket.on('data', onInput);
@@ -21,7 +21,7 @@ export function readBorrowed(socket: TLSSocket, onInput: (bytes: Buffer) => void
   Reflect.set(socket, buffer, decrypted);
   Reflect.set(socket, callback, (count: number): boolean => {
     const bytes = count === decrypted.length ? decrypted : decrypted.subarray(0, count);
-    // After a pause, TLS still decrypts all that it has.
+    // A paused socket still gets all that TLS has already read. Queue a copy of those bytes.
     const isWaiting = socket.readableFlowing === true && socket.readableLength === 0;
     if (!isWaiting) return socket.push(Buffer.from(bytes));
     onInput(bytes);

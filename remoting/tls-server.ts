@@ -107,7 +107,7 @@ function shakeHands(
       return;
     }
     isOver = true;
-    // Undocumented, but the only report of a broken record. Node would buffer all input after it.
+    // This undocumented event is the only report of a broken record. Node would buffer all later input.
     socket.on('_tlsError', (error: Error) => socket.destroy(error));
     const secure = connectionOverTls(socket, below, clock, limits?.slices);
     secure.start(onSecure(secure, peerOf(socket, tls)));

@@ -41,7 +41,7 @@ export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls 
     trusted: settings['tls.server.trustCertPath'],
     isSelfSigned: settings['tls.server.certPath'] === '',
   });
-  // Without `trustCertPath`, every public authority could make a certificate for a user.
+  // Certificates sign users in only with `trustCertPath`, or any public authority could issue them.
   const signsIn = settings['tls.server.authClient'] && settings['tls.server.trustCertPath'] !== '';
   const forCalls = signsIn ? clientTlsOf(machine, settings)?.certificates : undefined;
   const isClientName = (name: string) =>

@@ -1,11 +1,11 @@
 /**
- * Writes to TLS that runs directly on a socket. Node sends such a write at once, but reports it only
- * in the next turn of the event loop. So all output is lent until then.
+ * Writes to a TLS socket that runs directly on a network socket. Node sends a write at once, but
+ * reports its completion only in the next turn of the event loop. So all output stays lent until then.
  */
 import type { Writable } from 'node:stream';
 import type { Clock, StreamWriter } from '../runtime/mod.ts';
 
-/** Node reports successive writes without a pause. Without this limit, a fast reader delays others. */
+/** Bytes to write before yielding. Node chains writes, so a fast reader would delay others. */
 export const BYTES_IN_A_ROW = 1024 * 1024;
 
 export class TlsSocketWriter implements StreamWriter {

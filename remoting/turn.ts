@@ -3,13 +3,13 @@
  *
  * Code that writes into an outbox marks it. After all input of the turn has been handled, four steps
  * follow: `beforeAnswers` runs (a broker writes its log there); every marked outbox is written;
- * `afterAnswers` runs (a broker adds the new messages to their queues); the outboxes that it marked are
+ * `afterAnswers` runs (a broker adds the new messages to their queues); the newly marked outboxes are
  * written. One write per connection instead of one per answer is the largest single gain of the send
  * path.
  *
- * A turn is bounded in time. In a long turn, connections with much or costly input are put off. In a
- * turn that is too long, all connections are put off. They wait in lines by the cost of their requests,
- * and each line gets the same time in a turn, so that costly clients delay only each other. Connections
+ * A turn has a time limit. In a long turn, connections with much or costly input are put off. In a turn
+ * that is too long, all connections are put off. They wait in lines by the cost of their requests, and
+ * each line gets the same time in a turn, so that costly clients delay only each other. Connections
  * with a single cheap request have their own line, so they do not wait behind busy connections.
  */
 import type { Clock } from '../runtime/mod.ts';
@@ -24,7 +24,7 @@ export interface Flushable {
 }
 
 export interface PausedInput {
-  /** The time that its next request is expected to take; 0 unless that is costly. */
+  /** The expected duration of the next request; 0 unless that request is costly. */
   readonly expectedMs: number;
   /** Whether only one request waits. */
   readonly isSingle?: boolean;
@@ -33,19 +33,18 @@ export interface PausedInput {
 
 export type EndingTurn = Pick<Turn, 'elapsedMs'>;
 
-/** What else happens at the end of a turn. */
 export interface TurnHooks {
-  /** All input has been read. What this hook serves still belongs to the turn. */
+  /** Runs when all input has been read. What this hook serves still belongs to the turn. */
   readonly afterInput?: (() => void) | undefined;
-  /** All input has been handled, nothing is written yet. */
+  /** Runs when all input has been handled, before anything is written. */
   readonly beforeAnswers?: (() => void) | undefined;
-  /** The answers have been sent. Outboxes that this hook marks are written in the same turn. */
+  /** Runs after the answers are sent. Outboxes that it marks are written in the same turn. */
   readonly afterAnswers?: ((turn: EndingTurn) => void) | undefined;
-  /** All output of the turn has been sent. */
+  /** Runs when all output of the turn has been sent. */
   readonly afterTurn?: (() => void) | undefined;
-  /** While it returns true, every turn counts as long, and input that was put off keeps waiting. */
+  /** While this returns true, every turn counts as long, and put-off input keeps waiting. */
   readonly mustBeShort?: (() => boolean) | undefined;
-  /** While it returns true, larger requests are held back. */
+  /** Larger requests are held back while this returns true. */
   readonly hasBacklog?: (() => boolean) | undefined;
 }
 
@@ -68,12 +67,10 @@ export class Turn {
   /** The start of the scheduled turn, and the start of the turn that is ending. */
   #startMs = 0;
   #endingStartMs = 0;
-  /**
-   * A hook is running: outboxes that it marks are written in this turn, without scheduling another.
-   */
+  /** Whether a hook is running. Outboxes that it marks are written without scheduling a new turn. */
   #isEnding = false;
 
-  /** After `msMax` a turn is long, and after twice that time too long. */
+  /** A turn counts as long after `msMax`, and as too long after twice that time. */
   constructor(clock: Clock, hooks: TurnHooks = {}, msMax = Number.POSITIVE_INFINITY) {
     this.#msMax = msMax;
     this.#clock = clock;
@@ -89,7 +86,7 @@ export class Turn {
     if (!this.#isEnding) this.schedule();
   }
 
-  /** `input` is paused, and goes on when its line reaches it. */
+  /** Puts the paused `input` in line. It is resumed when it reaches the front. */
   readOn(input: PausedInput): void {
     if (this.backlog.has(input)) return;
     const { expectedMs } = input;
@@ -165,7 +162,7 @@ export class Turn {
     this.#hasCostlyWaiting = last > 1;
   }
 
-  /** Input that is still unread in the kernel costs its time in the next turn, so it counts now. */
+  /** Serves a line for `msMax`. Input still unread in the kernel is charged now, as it runs next. */
   #serve(line: Set<PausedInput>, msMax: number): void {
     const sliceMs = msMax / line.size;
     let [count, spentMs] = [line.size, 0];

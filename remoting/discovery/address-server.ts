@@ -22,7 +22,7 @@ export interface AddressServer {
   readonly subgroup: string;
 }
 
-/** Never empty. Rejects with a `NetworkError`. */
+/** Resolves with at least one name server. Rejects with a `NetworkError`. */
 export async function askAddressServer(
   runtime: Runtime,
   { domain, subgroup }: AddressServer,

@@ -69,8 +69,8 @@ export class NameServerWatch {
 }
 
 /**
- * Returns a search for all addresses of these host names. A name that cannot be looked up keeps its
- * earlier addresses. The search fails only if all lookups fail.
+ * Returns a function that resolves these host names to all their addresses. If one lookup fails, that
+ * name keeps its earlier addresses. The function fails only if all lookups fail.
  */
 export function lookUpAll(
   { network }: Runtime,

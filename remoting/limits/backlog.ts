@@ -5,9 +5,9 @@
  */
 import { type Clock, Lanes } from '../../runtime/mod.ts';
 
-/** Smaller requests are never held back: the limit of waiting sends bounds their bytes. */
+/** Requests up to this size are never held back. The limit of waiting sends bounds them. */
 const FREE_BYTES_MAX = 4096;
-/** A backlog may end without a turn of the server. */
+/** How often the backlog is checked, because it may end without a turn of the server. */
 const CHECK_MS = 50;
 
 export interface BacklogParts {
@@ -45,7 +45,7 @@ export class Backlog<Input> {
     return true;
   }
 
-  /** The input that may go on now, if any. */
+  /** Returns the next held input that may continue, if any. */
   takeNext(): Input | undefined {
     if (this.#held.size === 0 || this.#parts.hasBacklog()) return undefined;
     const input = this.#lanes.take(this.#lanes.next);
@@ -53,7 +53,7 @@ export class Backlog<Input> {
     return input;
   }
 
-  /** Call it at the end of each turn. */
+  /** Arranges a later turn for the held inputs. Call this at the end of each turn. */
   planTurn(): void {
     if (this.#held.size === 0) return;
     const { clock, hasBacklog, schedule } = this.#parts;

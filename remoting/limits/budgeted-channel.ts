@@ -14,7 +14,7 @@ const PROGRESS_BYTES = 65_536;
 
 export interface BudgetedParts extends ChannelParts {
   readonly budget: MemoryBudget | undefined;
-  /** While it returns false, large frames stay unread. */
+  /** Large frames stay unread while this returns false. */
   readonly mayRead?: ((frameBytes: number) => boolean) | undefined;
 }
 
@@ -52,7 +52,7 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     return connection;
   }
 
-  /** The budget ends this connection, which has held too much for too long. */
+  /** Called by the budget to end a connection that has held too much memory for too long. */
   abstract evict(bytesMax: number): void;
 
   get heldBytes(): number {
@@ -71,18 +71,18 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     return this.budget?.isCrowded === true;
   }
 
-  /** An answer that can be put off should not be larger than this now. */
+  /** The current size limit for answers that could also be sent later. */
   get answerBytesMax(): number {
     if (!this.isCrowded) return Number.POSITIVE_INFINITY;
     return this.budget?.isNearlyFull === true ? COUNTED_BYTES_MIN : LARGE_FRAME_BYTES;
   }
 
-  /** Counts an answer in the output now, because one turn may answer thousands of clients. */
+  /** Updates the budget right after an answer, because one turn may answer thousands of clients. */
   countAnswer(bytes: number): void {
     if (bytes > COUNTED_BYTES_MIN) this.budget?.update(this, false);
   }
 
-  /** Counts the memory of an answer that is not sent before `ready`. */
+  /** Counts the memory of an answer until `ready` settles. */
   countUntil<T>(ready: Promise<T>, bytes: number): Promise<T> {
     if (bytes <= COUNTED_BYTES_MIN) return ready;
     this.addWaitingAnswer(bytes);
@@ -141,11 +141,11 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     budget.update(this, hasRead && this.connection.unsentBytes === 0);
   }
 
-  /** Call it for each frame. */
+  /** Call this for each frame. */
   protected noteFrame(): void {
     this.#progressBytes = PROGRESS_BYTES;
     if (this.#largeFrame === 'none') return;
-    // What was read before the pause may complete the frame.
+    // Resume if the bytes that were read before the pause have already completed the frame.
     if (this.#largeFrame === 'waiting') this.connection.resume();
     this.#largeFrame = 'none';
     this.budget?.finish(this);

@@ -1,8 +1,9 @@
 /**
- * Lets TLS handshakes take turns, host by host. Each takes about a millisecond, so a burst of
- * clients would otherwise stop all requests for seconds.
+ * Lets TLS handshakes take turns, host by host. Each takes about a millisecond, so a burst of clients
+ * would otherwise stop all requests for seconds.
  *
- * Once TLS has the socket, it reads by itself, so only the first step of such a handshake is paced.
+ * Once TLS owns a socket, TLS reads from it directly. Then only the handshake's first step can be
+ * paced.
  */
 import {
   type Clock,
@@ -12,15 +13,15 @@ import {
   type FairShares,
 } from '../../runtime/mod.ts';
 
-/** The least time that a step counts as. It only passes bytes on, and Node may do the work later. */
+/** Minimum time charged for a step, because Node may do the real work after the step. */
 const STEP_MS = 0.5;
-/** The most handshakes whose later steps may fall into one turn. */
+/** Maximum number of handshakes whose later steps run unpaced, perhaps all in one turn. */
 export const UNPACED_MAX = 128;
 
 type Waiting = Pick<Connection, 'handTo' | 'pause' | 'resume' | 'remote'>;
 
 export interface PacedHandshake extends ConnectionEvents {
-  /** The handshake is done: input goes straight to TLS from now on. */
+  /** Call this when the handshake is done. Input then goes straight to TLS. */
   end(): void;
 }
 
@@ -28,7 +29,7 @@ export class HandshakeTurns {
   readonly #due: DueWork<() => void>;
   #unpaced = 0;
 
-  /** While `isAccepting`, handshakes wait: each turn accepts only one connection. */
+  /** Handshakes wait while `isAccepting` is true, because a turn accepts only one connection. */
   constructor(
     clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>,
     isAccepting?: () => boolean,

@@ -5,19 +5,19 @@ import { FRAME_BYTES_MAX } from '../frame-cutter.ts';
 
 /** Even a small server takes this many connections, if its limit of open files allows it. */
 const CONNECTIONS_MIN = 20_000;
-/** An idle connection needs a third of this, in the process and in the kernel. */
+/** Memory per connection. An idle one needs a third of this, in the process and the kernel. */
 const MEMORY_PER_CONNECTION = 16_384;
-/** An idle connection with TLS needs a third of this memory. */
+/** Memory per TLS connection. An idle one needs a third of this. */
 const MEMORY_PER_TLS_CONNECTION = 163_840;
-/** For the store, replication, the management port and calls to other servers. */
+/** Open files reserved for the store, replication, management port and outgoing calls. */
 const RESERVED_FILES = 1024;
 /** Enough for a server that carries no messages. */
 export const BUFFER_BYTES_MIN = 4 * FRAME_BYTES_MAX;
 const BUFFER_BYTES_MAX = 1024 * 1024 * 1024;
-/** Freed buffers stay in memory until the next garbage collection, and the heap needs room too. */
+/** Share of memory for buffers. The rest is for the heap and for uncollected garbage. */
 const MEMORY_SHARE = 1 / 8;
 
-/** `fileShare`: the part of the files, beyond the reserve, that these connections may use. */
+/** `fileShare` is the share of the unreserved open files that these connections may use. */
 export function connectionsMaxOf(
   { memoryBytes, openFilesMax }: Pick<Disk, 'memoryBytes' | 'openFilesMax'>,
   fileShare = 1,
@@ -44,7 +44,6 @@ export interface LimitFacts {
   readonly dropped: Readonly<Record<DropReason, number>>;
 }
 
-/** For a server's table of metrics. */
 export const limitMetrics = {
   gantry_remoting_buffer_bytes: gauge('Memory for unfinished requests and unsent answers.'),
   gantry_remoting_dropped_total: counter(

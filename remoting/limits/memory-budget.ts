@@ -1,34 +1,37 @@
 /**
- * One bound for the buffers of all connections of a server: unfinished requests and unsent answers.
+ * One memory limit for the buffers of all connections of a server: unfinished requests and unsent
+ * answers.
  *
- * Above half of the bound the server slows clients down. Large requests wait unread, the smallest
- * first; a client gets no more answers than it reads; and clients that have stalled are dropped. Above
- * three quarters, large answers are put off, and above seven eighths all but small answers. Above the
- * whole bound, the clients that have held the most for the longest time are dropped.
+ * Above half of the limit, the server slows clients down: large requests wait unread, the smallest
+ * first; a client gets no more answers than it reads; and stalled clients are dropped. Above three
+ * quarters, large answers are put off, and above seven eighths, all but small answers. Above the limit,
+ * the clients that have held the most memory for the longest time are dropped.
  */
 import { assert, type Clock, hasAny, type Timer } from '../../runtime/mod.ts';
 
 /** Smaller buffers are not counted: the limit of connections bounds them. */
 export const COUNTED_BYTES_MIN = 8192;
 const STALL_MS = 1000;
-/** Time to read before a drop. A message to many clients counts for each, but is in memory once. */
+/**
+ * Time that a client gets to read its output before it may be dropped. A message to many clients counts
+ * for each of them, but is in memory only once.
+ */
 const READ_MS = 250;
 const CHECK_MS = 100;
-/** The least time between two searches above the bound. */
+/** Minimum time between two searches for clients to drop while the limit is exceeded. */
 const SEARCH_MS = 5;
 
 export interface Holder {
-  /** The size of its buffers. */
   readonly heldBytes: number;
-  /** Its unsent output. */
+  /** Size of the holder's unsent output. */
   readonly waitingBytes: number;
-  /** Whether it waits for its client to send or to read. */
+  /** Whether the holder is waiting for its client to send or to read. */
   readonly isBusy: boolean;
   /** Whether the holder can use a large frame now. */
   readonly mayRead: boolean;
   /** Frees the buffers that are not in use, and calls `recount`. */
   trim(): void;
-  /** Allocates the memory that it has asked for, and reads on. */
+  /** Allocates the memory that the holder has asked for, and resumes reading. */
   grant(): void;
   /** Ends the connection and frees its buffers. */
   evict(bytesMax: number): void;
@@ -37,7 +40,7 @@ export interface Holder {
 interface Account {
   bytes: number;
   isBusy: boolean;
-  /** When its client last made progress. */
+  /** When the holder's client last made progress. */
   progressMs: number;
 }
 
@@ -77,14 +80,14 @@ export class MemoryBudget {
     return this.usedBytes > (this.#bytesMax * 7) / 8;
   }
 
-  /** Call it when the buffers of `holder` may have changed. */
+  /** Call this when the buffers of `holder` may have changed. */
   update(holder: Holder, hasProgress: boolean): void {
     const before = this.usedBytes;
     this.recount(holder, hasProgress);
     if (this.usedBytes > before && this.isTight) this.#onGrowth();
   }
 
-  /** As `update`, for buffers that have not grown. */
+  /** Like `update`, for buffers that have not grown. */
   recount(holder: Holder, hasProgress = false): void {
     const { heldBytes } = holder;
     const bytes = heldBytes < COUNTED_BYTES_MIN ? 0 : heldBytes;
@@ -104,7 +107,7 @@ export class MemoryBudget {
     account.isBusy = holder.isBusy;
   }
 
-  /** Asks for the memory of a large request. If it returns false, `grant` is called later. */
+  /** Asks for the memory of a large request. If the result is false, `grant` is called later. */
   ask(holder: Holder, bytes: number): boolean {
     if (holder.mayRead && !this.hasQueue && this.#fits(bytes)) {
       this.#grant(holder);
@@ -115,7 +118,7 @@ export class MemoryBudget {
     return false;
   }
 
-  /** The large request of `holder` has arrived. */
+  /** Call this when the large request of `holder` has arrived. */
   finish(holder: Holder): void {
     this.#waiting.delete(holder);
     if (this.#granted.delete(holder) && this.#waiting.size > 0) this.#checkSoon(0);
@@ -128,7 +131,7 @@ export class MemoryBudget {
     this.finish(holder);
   }
 
-  /** One large request may always arrive. Otherwise the waiting requests could block each other. */
+  /** One large request is always allowed, or the waiting requests could block each other. */
   #fits(bytes: number): boolean {
     return this.#granted.size === 0 || this.usedBytes + bytes <= this.#bytesMax / 2;
   }
@@ -169,7 +172,7 @@ export class MemoryBudget {
     const nextBytes = waiting[0]?.[1];
     const isNeeded = (): boolean =>
       nextBytes === undefined ? this.isTight : !this.#fits(nextBytes);
-    // A request that waits for a grant is not delayed by its client.
+    // Drop stalled clients, but not those that wait for memory: their stall is not their fault.
     this.#dropWorst(
       (holder, stalledMs) => stalledMs >= STALL_MS && !this.#waiting.has(holder),
       isNeeded,
@@ -184,8 +187,9 @@ export class MemoryBudget {
   }
 
   /**
-   * The holders that must give way to a request of `bytes`: their request is at least twice as large,
-   * and has been arriving for long. The oldest may always go on, so that slow clients make progress.
+   * Finds the holders that must give way to a request of `bytes`: their request is at least twice as
+   * large, and has been arriving for a long time. The oldest is spared, so that slow clients make
+   * progress.
    */
   #findSlow(bytes: number): Set<Holder> {
     const slow = new Set<Holder>();

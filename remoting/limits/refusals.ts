@@ -2,7 +2,6 @@
 import { counter, type Meter } from '../../metrics/mod.ts';
 import { type Facts, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 
-/** For a server's table of metrics. */
 export const refusalMetrics = {
   gantry_limit_refusals_total: counter(
     'Requests, clients and connections that were refused at a limit, except for those in `gantry_remoting_dropped_total`.',

@@ -6,10 +6,10 @@
 
 /** A request that takes this long is costly. */
 export const COSTLY_MS = 0.5;
-/** Above this size, requests are of the same kind only within a factor of two. */
+/** Above this size, requests count as the same kind only if their sizes are within a factor of 2. */
 const SMALL_BYTES_MAX = 8192;
 const HEADER_START = 8;
-/** Clients write the code first. */
+/** Bytes of a JSON header to search for the code, which clients write first. */
 const JSON_START_BYTES = 24;
 
 export class Cost {
@@ -30,10 +30,10 @@ export class Cost {
   }
 }
 
-/** Has entries only for kinds whose last request was costly, so unknown codes leave no entry. */
+/** The cost of each kind whose last request was costly. Unknown codes leave no entry. */
 export class KindCosts {
   readonly #costs = new Map<number, Cost>();
-  /** A kind that is known to have no entry. This saves a search for each of many equal requests. */
+  /** A kind that is known to have no entry. It saves a lookup for each of many equal requests. */
   #cheapKind = NO_KIND;
 
   note(kind: number, ms: number): void {
@@ -59,7 +59,7 @@ export function kindOf(code: number, frameBytes: number): number {
   return 32 * code + (32 - Math.clz32(frameBytes / SMALL_BYTES_MAX));
 }
 
-/** `start` is the beginning of a frame. */
+/** The kind of the request whose frame begins with the bytes in `start`. */
 export function kindIn(start: Buffer): number {
   if (start.length < HEADER_START + JSON_START_BYTES) return NO_KIND;
   return kindOf(codeIn(start), start.readInt32BE(0) + 4);

@@ -11,7 +11,7 @@ export interface SharedLimitsParts {
   readonly noteRefusal: NoteRefusal;
 }
 
-/** The share of the connections that each kind of client gets, even if other kinds have taken all. */
+/** The share of connections that each kind of client is guaranteed, even at the limit. */
 const OWN_RATIO = 1 / 4;
 
 export class SharedLimits {
@@ -29,9 +29,9 @@ export class SharedLimits {
   }
 
   /**
-   * At the limit, a connection without calls is closed to make room. If there is none and this `kind`
-   * of client has less than its share, a connection of another kind is closed. Otherwise rejects with a
-   * `NetworkError`.
+   * Connects within the limit. At the limit, an idle connection is closed to make room. If none is idle
+   * and this `kind` of client has less than its share, a connection of another kind is closed.
+   * Otherwise rejects with a `NetworkError`.
    */
   async dial<C extends Channel>(address: string, connect: () => Promise<C>, kind = ''): Promise<C> {
     const isFull = this.#open.size + this.#dialling >= this.#parts.connectionsMax;

@@ -33,7 +33,7 @@ export class SliceAllowance {
 export class SlicingConnection extends StreamConnection {
   readonly #allowance: SliceAllowance;
   #sliceBytes = SLICE_BYTES_MIN;
-  /** Output that TLS has not got yet. It is empty unless `#isSending`. */
+  /** Output that has not been passed to TLS yet. It is empty unless `#isSending` is true. */
   #queue: Buffer[] = [];
   #queuedBytes = 0;
   /** The sizes of the writes that are not wholly sent, and their sum. */
@@ -55,7 +55,7 @@ export class SlicingConnection extends StreamConnection {
     super.handTo(this.#before(events));
   }
 
-  /** As on a socket, a write counts in full until its last byte has left: it holds all its memory. */
+  /** As on a socket, a write counts in full until it is completely sent, as it holds its memory. */
   override get unsentBytes(): number {
     return this.#isOpen ? this.#lentBytes : super.unsentBytes;
   }

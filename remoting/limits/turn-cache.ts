@@ -1,6 +1,6 @@
 /**
- * Shares a large answer among the requests of one turn. No change made in that turn has been
- * acknowledged yet, so no client can expect the answer to show it.
+ * Shares a large answer among the requests of one turn. The answer may miss a change from the same
+ * turn. That is safe, because the change has not been acknowledged yet.
  */
 import type { Clock } from '../../runtime/mod.ts';
 

@@ -1,9 +1,9 @@
-/** Lets costly requests take turns: when a turn has had its share, the rest wait for a later turn. */
+/** Lets costly requests take turns: when a turn's budget is used up, the rest wait for a later turn. */
 import { Failure } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
 const WAITING_MAX = 10_000;
-/** The event loop is free for this time after a share, for example to accept connections. */
+/** Pause after a turn's budget is used up. The event loop can then accept connections. */
 const PAUSE_MS = 2;
 
 export class TurnQueue<T> {
@@ -13,7 +13,7 @@ export class TurnQueue<T> {
   #used = 0;
   #isScheduled = false;
 
-  /** `shareOf` says which part of a turn a result has used; 1 is all of it. */
+  /** `shareOf` says how much of a turn's budget a result has used; 1 is all of it. */
   constructor(clock: Clock, shareOf: (result: T) => number) {
     this.#clock = clock;
     this.#shareOf = shareOf;

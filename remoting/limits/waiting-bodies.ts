@@ -4,7 +4,7 @@ import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { Outgoing } from '../command-to-send.ts';
 import type { NoteRefusal } from './refusals.ts';
 
-/** A body of this size is accepted from any connection that has no body waiting. */
+/** A body up to this size is accepted from any connection that has no body waiting. */
 const SMALL_BYTES = 8192;
 
 interface Client {
@@ -22,7 +22,7 @@ export class WaitingBodies {
     this.#noteRefusal = noteRefusal;
   }
 
-  /** The last quarter is for connections that have no body waiting. */
+  /** Refuses a body at the limit. The last quarter is for connections with no body waiting. */
   refusalOf({ remote, waitingBodyBytes }: Client, bytes: number): Outgoing | undefined {
     if (bytes === 0 || this.#bytes <= (this.#bytesMax * 3) / 4) return undefined;
     const hasRoom = bytes <= SMALL_BYTES || this.#bytes <= this.#bytesMax;

@@ -1,7 +1,7 @@
 /**
  * Verifies the signature of a large frame in parts, so that other tenants are served in between.
  *
- * Invariant: a connection serves the same frame again after each part, and no other one before it.
+ * Invariant: after each part, the connection serves the same frame again, before any other frame.
  */
 import {
   type HeaderScan,
@@ -11,7 +11,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../server-connection.ts';
 
-/** About a slice of work. */
+/** Number of bytes to hash in one slice of work. */
 export const SIGNED_PART_BYTES = 65_536;
 
 export class LargeFrames {

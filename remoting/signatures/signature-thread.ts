@@ -1,7 +1,7 @@
 /**
  * Decides when a second thread verifies signatures (ADR 56). The thread adds to the total CPU time, so
- * it helps only while the event loop is the bottleneck and has a core to itself. One figure shows both:
- * the share of the time in which the event loop runs. A failed thread is not started again.
+ * it helps only while the event loop is the bottleneck and has a core to itself. The share of time in
+ * which the event loop runs shows both conditions. A failed thread is not started again.
  */
 import { JOBS_PER_WAKE_UP, SignatureJobs } from '../../protocol/mod.ts';
 import type { Runtime, SecondThread, Timer } from '../../runtime/mod.ts';
@@ -10,10 +10,10 @@ import { WaitingInput } from './waiting-input.ts';
 const PERIOD_MS = 100;
 /** A period with fewer signed requests does not show whether the thread is useful. */
 const REQUESTS_PER_MS_MIN = 4;
-/** The thread is used after `periods` in a row above `BEGIN.share`, until some below `END.share`. */
+/** The thread is used after `periods` in a row above `BEGIN.share`. `END` is the reverse. */
 const BEGIN = { share: 0.8, periods: 8 };
 const END = { share: 0.65, periods: 3 };
-/** The thread and its memory are given back after a time of this length without use. */
+/** The thread and its memory are released after this long without use. */
 const UNUSED_MS = 60_000;
 
 type Parts = Pick<Runtime, 'clock' | 'log'>;
@@ -27,7 +27,7 @@ interface Running {
 export class SignatureThread {
   /** Where input goes while the thread is in use. */
   input: WaitingInput | undefined;
-  /** The server adds the signed requests of this turn. */
+  /** Number of signed requests in this turn. The server increases it. */
   turnRequests = 0;
   readonly #parts: Parts;
   #secondThread: SecondThread | undefined;
@@ -36,7 +36,7 @@ export class SignatureThread {
   #periodStartMs = Number.NEGATIVE_INFINITY;
   #periodStartCpuMs = 0;
   #periodRequests = 0;
-  /** Periods in a row that call for a change. */
+  /** Number of consecutive periods that suggest starting or stopping the thread. */
   #periods = 0;
 
   constructor(runtime: Parts & Pick<Runtime, 'secondThread'>) {
@@ -55,7 +55,7 @@ export class SignatureThread {
     if (nowMs - this.#periodStartMs >= PERIOD_MS) this.#endPeriod(this.#secondThread, nowMs);
   }
 
-  /** Closes the thread for ever. Input that waits is still served at the end of its turn. */
+  /** Closes the thread for good. Waiting input is still served at the end of its turn. */
   close(): void {
     this.#secondThread = undefined;
     this.#running?.timer.cancel();

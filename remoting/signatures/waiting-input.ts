@@ -1,16 +1,17 @@
 /**
- * Input that waits for the end of the turn, so that another thread can verify its signatures while
- * the event loop reads on. To its connection, it is one read that arrives a little later.
+ * Holds input until the end of the turn, so that another thread can verify its signatures while the
+ * event loop continues reading. To the connection, this looks like one read that arrives a little
+ * later.
  *
- * Bounds: `JOB_BYTES` for all connections, and one span for each. When more input does not fit, all
- * that waits is served first.
+ * The limits are `JOB_BYTES` for all connections together, and one span per connection. If new input
+ * does not fit, all waiting input is served first.
  */
 import { JOB_BYTES, type SignatureJobs, type SigningKey } from '../../protocol/mod.ts';
 
 export interface SignedSource {
   /** The key of the source's last allowed request. Input without a known key never waits. */
   readonly signingKey: SigningKey | undefined;
-  /** How much of its next input belongs to a frame that has begun; infinite if unknown. */
+  /** Number of bytes that the source's partial frame still lacks; infinite if unknown. */
   readonly missingBytes: number;
   serveInput(bytes: Buffer): void;
 }
@@ -18,7 +19,7 @@ export interface SignedSource {
 interface Span {
   readonly source: SignedSource;
   readonly key: SigningKey;
-  /** The block of the key lies before this position. */
+  /** Start of the input. The signing key's block is stored right before it. */
   readonly start: number;
   end: number;
   /** Where the first frame without a job starts. */
@@ -29,7 +30,7 @@ const LENGTH_BYTES = 4;
 
 export class WaitingInput {
   readonly #jobs: SignatureJobs;
-  /** The same input as in the jobs. V8 copies from shared memory byte by byte. */
+  /** A second copy of the input, because V8 copies from shared memory slowly, byte by byte. */
   readonly #bytes = Buffer.allocUnsafeSlow(JOB_BYTES);
   readonly #spans = new Map<SignedSource, Span>();
   #last: Span | undefined;
@@ -56,7 +57,7 @@ export class WaitingInput {
     this.#addJobs(span);
   }
 
-  /** Afterwards, no input of `source` waits. */
+  /** Serves the waiting input now if any of it is from `source`. */
   serve(source: SignedSource): void {
     if (this.#spans.has(source)) this.serveAll();
   }
@@ -73,14 +74,14 @@ export class WaitingInput {
     this.#jobs.passAll();
   }
 
-  /** The key with which a frame is known to be signed. Ask once, while the frame is served. */
+  /** The key that a frame is verified to be signed with. Call this once, while it is served. */
   findVerifiedKey(buffer: Buffer, start: number, end: number): SigningKey | undefined {
     const span = this.#served;
     if (span === undefined || buffer !== this.#servedBytes) return undefined;
     return this.#jobs.pass(span.start + start, span.start + end) ? span.key : undefined;
   }
 
-  /** Undefined if waiting would gain nothing. */
+  /** Returns undefined if it would not help to let the input wait. */
   #beginSpan(source: SignedSource, bytes: number): Span | undefined {
     this.serve(source);
     const { signingKey: key, missingBytes } = source;
@@ -96,7 +97,7 @@ export class WaitingInput {
     return this.#last;
   }
 
-  /** A wrong length only makes useless jobs: the connection cuts the frames again. */
+  /** Adds a job per frame. A wrong length is harmless: the connection cuts the frames itself. */
   #addJobs(span: Span): void {
     const keyStart = span.start - span.key.block.length;
     while (span.nextFrame + LENGTH_BYTES <= span.end) {

@@ -48,7 +48,7 @@ export interface LinkParts {
 export class NameServerLink {
   readonly address: Address;
   readonly #parts: LinkParts;
-  /** What must still be registered; undefined if the name server is up to date. */
+  /** The topics that must still be registered; undefined if the name server is up to date. */
   #pending: Set<string> | 'all' | undefined = 'all';
   #failures = 0;
   #isBusy = false;

@@ -77,7 +77,6 @@ export interface RegistrationParts {
    */
   readonly hasTenant?: (topic: string) => boolean;
   readonly siteFields?: () => SiteFields | undefined;
-  /** The address at which clients reach this broker. */
   readonly address: Address;
 }
 
@@ -86,7 +85,6 @@ export class Registration {
   readonly #client: RemotingClient;
   readonly #bodies: LargeBodies;
   readonly #formerHosts: FormerHosts;
-  /** The links by address of the name server. */
   readonly #links = new Map<string, NameServerLink>();
   /** This broker's identity at each name server that may know it by its own address. */
   readonly #knownAs = new Map<string, Identity>();

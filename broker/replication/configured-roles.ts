@@ -14,7 +14,6 @@ import type { Replication } from './replication.ts';
 const SAVE_MS = 1000;
 
 export interface FollowedMaster {
-  /** Where the master serves clients. */
   readonly address: Address;
   /** Start time of the master's process. RocketMQ and older versions of Gantry do not report it. */
   readonly startMs: number | undefined;

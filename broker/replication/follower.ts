@@ -186,7 +186,6 @@ export class Follower {
     this.reconnect();
   }
 
-  /** Sets the address of the master's replication port. */
   followLog(address: Address | undefined): void {
     if (isSame(address, this.#logAddress)) return;
     this.#logAddress = address;

@@ -28,9 +28,7 @@ interface Group extends Pick<LinkParts, 'runtime' | 'store'> {
   readonly findOthers: () => Promise<Others>;
 }
 
-/**
- * Fetches a broker's runtime info; undefined if it does not answer. All broker versions support this.
- */
+/** Fetches the runtime info of any RocketMQ or Gantry broker; undefined if it does not answer. */
 export async function askForFacts(client: RemotingClient, broker: Address | string) {
   const answer = client.request(broker, brokerRequests.GET_BROKER_RUNTIME_INFO, { header: {} });
   return await answer.then(({ body }) => kvTable.decode(body).table, withoutAnswer);

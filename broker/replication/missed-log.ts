@@ -1,7 +1,4 @@
-/**
- * Brokers of a standby site share which messages the site could not copy, so that this survives
- * elections.
- */
+/** A standby's brokers tell each other which messages it missed, so that no election forgets this. */
 import type { Prepared } from './log-fit.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 

@@ -11,9 +11,7 @@ import type { Clock, Timer } from '../../runtime/mod.ts';
 export interface Pace {
   /** The time between two batches of a surplus replica. */
   readonly periodMs: number;
-  /**
-   * Time between checks of the other replicas. If they stall, a sender waits at most twice this long.
-   */
+  /** Time between checks of the other replicas. If they stall, senders wait at most twice this. */
   readonly checkMs: number;
 }
 

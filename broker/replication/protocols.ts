@@ -152,9 +152,7 @@ export class FrameBuffer {
     this.length -= count;
   }
 
-  /**
-   * Splits the input into frames. `take` returns the end of the frame at `at`, or `at` if incomplete.
-   */
+  /** Splits the input into frames. `take` returns the end of a frame, or `at` if it is incomplete. */
   cut(bytes: Buffer, take: (bytes: Buffer, at: number) => number): void {
     const isFresh = this.length === 0;
     if (!isFresh) this.add(bytes, 0, bytes.length);

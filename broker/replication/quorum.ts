@@ -9,7 +9,7 @@ export interface Rule {
 export interface Quorum extends Rule {
   /** Rules that the electors may adopt at any moment. A record must meet them too. */
   readonly next?: readonly Rule[];
-  /** Number of brokers, voters or not, that must have a message before its sender is answered. */
+  /** Number of brokers (the master and any replicas) that must have a message before its answer. */
   readonly copies: number;
   /** Sends are refused while fewer than this many brokers are in sync. */
   readonly inSyncMin: number;

@@ -38,8 +38,8 @@ export class ReplicaGate {
     const { config, runtime } = parts;
     this.#parts = parts;
     this.#refusals = new SampledWarning(runtime, 'Refused a connection to the replication port');
-    // Offer a self-signed certificate only if TLS is enforced: replicas that verify it would stop
-    // copying.
+    // Offer a self-signed certificate only if TLS is enforced. A replica that verifies certificates
+    // would reject it, and stop copying.
     if (config['tls.server.certPath'] !== '' || config['tls.server.mode'] === 'enforcing') {
       this.#tls = serverTlsOf(runtime, config);
     }

@@ -77,9 +77,7 @@ export class Replicas {
     return sender.replicaEnd >= end && sender.nextOffset >= this.#parts.store.appendedEnd;
   }
 
-  /**
-   * Keeps the port open, for a broker that may be elected. Rejects with `NetworkError` if it is in use.
-   */
+  /** Holds the port for a broker that may be elected. Rejects with `NetworkError` if it is in use. */
   holdPort(): Promise<Listener> {
     this.#isPortHeld = true;
     return this.#open();

@@ -170,8 +170,7 @@ export function roleHandlers(replication: Replication): GroupHandlers {
     ...elections.handlers,
 
     NOTIFY_BROKER_ROLE_CHANGED: (request) => {
-      // If an old DNS record led here, close the connection, so that the controller resolves the name
-      // again.
+      // If an old DNS record led here, disconnect, so that the controller resolves the name again.
       if ((request.header.brokerName ?? brokerName) !== brokerName) request.connection.destroy();
       else void elections.handlers.NOTIFY_BROKER_ROLE_CHANGED?.(request);
       return {};

@@ -79,9 +79,7 @@ export class Replication<Source extends Elections = Elections> {
   acknowledgedEnd = 0;
   /** The last takeover that may have lost messages which consumers had read, if one is known. */
   lastLoss: LogLoss | undefined;
-  /**
-   * Whether the next takeover may lose messages that consumers have read, whatever the election says.
-   */
+  /** Whether the next takeover may lose consumed messages, whatever the election says. */
   mayLackTail = false;
   /** The generation in which this process took over from the other site with the complete log. */
   switchedGeneration: number | undefined;
@@ -167,8 +165,7 @@ export class Replication<Source extends Elections = Elections> {
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
-    // Reset, because this broker may cut its log and copy records that its former master never
-    // confirmed.
+    // Reset it: this broker may cut its log and copy records that its former master never confirmed.
     follower.confirmedByMaster = 0;
     runtime.log.info('This broker leads a standby', {
       masterEpoch: epoch,
@@ -207,8 +204,7 @@ export class Replication<Source extends Elections = Elections> {
     this.step({ kind: 'tick', elapsedMs });
     if (!role.isMaster && !this.core.isStandingBy) return;
     for (const sender of replicas.senders) sender.announce(store.confirmOffset, elapsedMs);
-    // Records that this master wrote outside the group become the group's once a quorum has any of
-    // them.
+    // Records written outside the group become the group's records once a quorum has any of them.
     const { exit } = state.saved;
     const isShared = role.isMaster && this.#confirmLimit > (exit?.offset ?? Infinity);
     if (isShared) state.note({ exit: undefined });
@@ -262,8 +258,7 @@ export class Replication<Source extends Elections = Elections> {
     const { FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT, SYSTEM_ERROR } = responseCodes;
     const awaitsSlaves = this.#replicatedEnd < store.flushedEnd;
     const timeoutMs = awaitsSlaves ? config.slaveTimeout : config.syncFlushTimeout;
-    // Use SYSTEM_ERROR if the next master may lack the message: clients treat the other codes as
-    // success.
+    // Use SYSTEM_ERROR if the next master may lack the message. Clients treat the others as success.
     return this.hasElections && this.#replicatedEnd < store.writtenEnd
       ? { timeoutMs, code: SYSTEM_ERROR, remark: NO_QUORUM }
       : { timeoutMs, code: awaitsSlaves ? FLUSH_SLAVE_TIMEOUT : FLUSH_DISK_TIMEOUT };
@@ -326,8 +321,7 @@ export class Replication<Source extends Elections = Elections> {
       store.confirm();
     },
     becomeSlave: (_, { admission, role }) => {
-      // Reset the in-sync check: a slave refuses messages because of its role, not for lack of
-      // replicas.
+      // Reset the in-sync check, because a slave refuses messages for its role instead.
       admission.inSync(1, 1);
       if (!role.isMaster) this.replicas.stop();
       role.become(this.ownId);
@@ -389,7 +383,7 @@ export class Replication<Source extends Elections = Elections> {
     const acceptsLoss = (follower.lossEpoch ?? epoch) >= epoch;
     const isLossAccepted = epochs.last !== undefined && acceptsLoss;
     const error = findDiskError(() => {
-      // The snapshot that a first copy waits for is at the end that this log has lost.
+      // Apply the journal from its start, because the awaited snapshot was in the lost log tail.
       const hasEarlierTables = state.saved.lack === 'tables' && this.journal().hasRecords;
       if (this.mayLackTail && hasEarlierTables) this.journal().applyFromStart();
       this.journal().prepareToLead(isLossAccepted);
@@ -423,9 +417,7 @@ export class Replication<Source extends Elections = Elections> {
     this.replicas.dropAll('its log must be compared again');
   }
 
-  /**
-   * Schedules end-of-turn work only if the report releases a sender or consumer. Most reports do not.
-   */
+  /** Schedules end-of-turn work only if the report releases a sender or consumer, which is rare. */
   #onReport(): void {
     const { schedule, store } = this;
     // Without elections, a slave that follows is the proof that this master has lost no records.

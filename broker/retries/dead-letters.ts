@@ -20,7 +20,6 @@ import type { Topics } from '../topics/topics.ts';
 /** Version of the first clients (3.4.9) that send their own limit of retries. */
 const CLIENT_DECIDES_VERSION = 121;
 
-/** Throws if the group does not exist and may not be created. */
 export function requireGroup(groups: SubscriptionGroups, name: string): SubscriptionGroupConfig {
   const group = groups.find(name);
   if (group !== undefined) return group;

@@ -75,9 +75,7 @@ export interface SendBackParts {
 
 interface Delay {
   readonly delayLevel: number;
-  /**
-   * If this is set, the copy becomes a timed message with this delay, instead of using a delay level.
-   */
+  /** If this is set, the copy is a timed message with this delay, and uses no delay level. */
   readonly delayMs?: number;
 }
 
@@ -259,7 +257,6 @@ function storeCopy(
   return properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
 }
 
-/** The group's retry topic, created if missing. */
 function requireRetryTopic(
   topics: Topics,
   { group, unitMode }: SendBack['header'],

@@ -31,7 +31,6 @@ const RECORDS_BYTES_MAX = 512 * 1024;
 /** Maximum size of the properties in the header, which are added to every message. */
 const SHARED_BYTES_MAX = 1024;
 
-/** Returns the fast handler of SEND_BATCH_MESSAGE. */
 export function fastBatch(parts: SendParts): FastHandler {
   const { config, intake, quotas } = parts;
   const { input } = intake;

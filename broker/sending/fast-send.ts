@@ -78,7 +78,6 @@ export interface SendParts extends DestinationParts {
   readonly addedProperties: AddedProperties;
 }
 
-/** Returns the fast handler of SEND_MESSAGE_V2. */
 export function fastSend(parts: SendParts): FastHandler {
   const { intake, quotas } = parts;
   const { input, output } = intake;

@@ -17,9 +17,7 @@ import { reportedOffset, type SendTarget } from './send-target.ts';
 
 export interface WholeBatch {
   readonly items: readonly BatchItem[];
-  /** Properties of the batch. */
   readonly properties: Buffer;
-  /** The unique key of the batch. */
   readonly key: string;
 }
 

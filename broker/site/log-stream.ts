@@ -60,8 +60,7 @@ export class LogStream implements SitePath {
 
   readonly fetchCompacted: SitePath['fetchCompacted'] = async (ask, header, requireWanted) => {
     const { config, runtime } = this.#replication;
-    // The reminder asks for no records. If it times out and nothing has arrived, the connection is
-    // closed.
+    // The reminder asks for no records. If it times out in total silence, the connection is closed.
     const reminder = { topic: '', ...header, offset: Number.MAX_SAFE_INTEGER };
     const remind = (): void => void ask(reminder, config.haHousekeepingInterval).catch(reasonOf);
     const timer = runtime.clock.every(REMINDER_MS, remind);

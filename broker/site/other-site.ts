@@ -37,9 +37,7 @@ export class OtherSite {
     this.#parts = parts;
   }
 
-  /**
-   * The answer of the most recently elected broker. A former master may not know that it was replaced.
-   */
+  /** The answer of the broker that was elected last. A former master may still think it leads. */
   get contact(): Contact | undefined {
     const oldestMs = this.#parts.clock.monotonicMs() - ANSWER_MS;
     const answers = this.#all

@@ -20,9 +20,7 @@ import { findMessage } from '../storing/store-message.ts';
 const MARK_MS = { busy: 150, withoutControllers: 1000, idle: 600_000 };
 
 export class RecoveryPoint {
-  /**
-   * Set by the elections. Asks whether this broker is still elected; the result goes to `noteElected`.
-   */
+  /** Asks the controllers whether this broker is still elected. The result goes to `noteElected`. */
   askControllers = (): void => undefined;
   readonly #replication: Replication;
   readonly #seen = new WeakSet<SiteReport>();

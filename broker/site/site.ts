@@ -92,7 +92,7 @@ export class Site {
     };
   }
 
-  /** Whether the group has two sites. A standby stays a standby even if its options are removed. */
+  /** Whether the group has two sites. Removing the options does not promote a standby. */
   get isUsed(): boolean {
     const { config, epochs, state } = this.#replication;
     if (config.siteName !== '') return true;
@@ -195,9 +195,7 @@ export class Site {
     while (!isMet() && clock.monotonicMs() < untilMs);
   }
 
-  /**
-   * Takes the report of a calling site. So this site learns of a promotion even if its own calls fail.
-   */
+  /** Takes a caller's report, so that this site learns of a promotion even if its own calls fail. */
   onCalled(peer: SiteReport): void {
     if (!peer.isElected) return;
     this.#learnFrom(peer);
@@ -221,9 +219,7 @@ export class Site {
     this.surroundings?.tick();
   }
 
-  /**
-   * Resets the saved generation if the disk is a copy from the other site, or the primary is unpaired.
-   */
+  /** Resets the generation if the disk was copied from the other site, or the primary is unpaired. */
   #claimStore(): void {
     const { config, state } = this.#replication;
     const siteName = config.siteName || (this.isUsed ? this.name : undefined);
@@ -233,8 +229,7 @@ export class Site {
       const message = `found "${siteName}", expected "${this.name}" as in the store, or startAsStandby=true for a copy of that store`;
       throw new ConfigError('broker', [{ place: 'siteName', message }]);
     }
-    // Forget the copied group size, or the controllers of a smaller site would wait for too many
-    // brokers.
+    // Forget the copied group size, or a smaller site's controllers would wait for too many brokers.
     if (siteName !== undefined) state.note({ groupSize: undefined });
     state.note({ siteName, generation: undefined, missed: undefined, otherSiteName: undefined });
   }
@@ -299,9 +294,7 @@ export class Site {
     return decideStart({ brokerName, epoch }, this.#neighbours?.last);
   }
 
-  /**
-   * Cancels a stuck switchover. The other site then serves again, and gets its replicas back in sync.
-   */
+  /** Cancels a stuck switchover. The other site then serves again, and its replicas catch up. */
   #cancelIfBlocked(decision: Decision | undefined): Decision | undefined {
     const { clock, log } = this.#replication.runtime;
     const nowMs = clock.monotonicMs();
@@ -360,8 +353,7 @@ export class Site {
 
   #copyFrom(contact: Contact | undefined): void {
     const { core, follower, ownId } = this.#replication;
-    // Raise the epoch first: controllers that see a log with a later epoch think that they are
-    // outdated.
+    // Raise the epoch first. Controllers that see a later epoch in a log think they are outdated.
     const { address, report } = contact ?? {};
     if (report && report.logEpoch > core.epoch) this.#wantedEpoch = report.logEpoch + 1;
     const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';

@@ -69,9 +69,7 @@ export class Surroundings {
   readonly neighbours: Neighbours;
   readonly #parts: SurroundingParts;
   readonly #path: string;
-  /**
-   * For each group: when a name server of this site last listed it, and last listed it with a master.
-   */
+  /** When this site's name servers last listed each group, and last listed it with a master. */
   readonly #listedMs = new Map<string, number>();
   readonly #servedMs = new Map<string, number>();
   #askedMs = Number.NEGATIVE_INFINITY;

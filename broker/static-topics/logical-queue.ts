@@ -60,7 +60,6 @@ export function findOwnPart(
   return parts.find((part) => part.bname === bname && part.queueId === queueId);
 }
 
-/** The part that takes messages. */
 export function newestPart(queue: LogicalQueue): QueuePart {
   const part = queue.at(-1);
   assert(part !== undefined, 'a logical queue with a part');

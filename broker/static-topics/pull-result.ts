@@ -55,9 +55,7 @@ export function logicalResult(
   };
 }
 
-/**
- * Expired messages give PULL_OFFSET_MOVED only in the oldest part. In other parts, the client retries.
- */
+/** Expired messages give PULL_OFFSET_MOVED only in the oldest part. Elsewhere the client retries. */
 function codeIn(
   queue: LogicalQueue,
   part: QueuePart,

@@ -41,9 +41,7 @@ export class QueueMappings {
     return this.#byTopic.get(topic);
   }
 
-  /**
-   * Sets a topic's mapping. The caller must then update the topic, so that name servers are informed.
-   */
+  /** Sets a topic's mapping. The caller must then update the topic, which informs name servers. */
   put(mapping: TopicQueueMappingDetail): void {
     changeState(() => {
       this.#set(mapping.topic, mapping);
@@ -51,7 +49,6 @@ export class QueueMappings {
     });
   }
 
-  /** Makes a static topic an ordinary one. */
   remove(topic: string): void {
     changeState(() => {
       if (!this.#byTopic.has(topic)) return;
@@ -66,7 +63,6 @@ export class QueueMappings {
     for (const [topic, mapping] of topicQueueMappingInfoMap) this.#set(topic, mapping);
   }
 
-  /** The content of `topicQueueMapping.json`. */
   toBody(): TopicQueueMappingTable {
     return { dataVersion: this.#version, topicQueueMappingInfoMap: this.#byTopic };
   }

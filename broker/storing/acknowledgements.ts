@@ -183,7 +183,7 @@ export class Acknowledgements {
     for (let entry = first; entry < end; entry++) {
       const sinceMs = this.#cameMs(entry);
       times.add(1, sinceMs, nowMs);
-      // It is unknown which entries were special. They are few, so count the last ones as plain.
+      // The few special entries cannot be identified here, so count the last entries as plain.
       if (entry >= end - plain) onAnswered(responseCodes.SUCCESS, false, nowMs - sinceMs, 1);
     }
   }

@@ -37,7 +37,6 @@ export class Admission {
     this.isOpen = clock.wallMs() >= startMs;
   }
 
-  /** No message is accepted before this wall-clock time. */
   startAt(startMs: number): void {
     this.#startMs = startMs;
     this.isOpen = false;
@@ -154,7 +153,6 @@ export class Admission {
     else this.#clock.after(delayMs, release);
   }
 
-  /** Refuses all messages from now on. */
   stop(): void {
     this.#isStopping = true;
     this.isOpen = false;

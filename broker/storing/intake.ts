@@ -133,7 +133,6 @@ export class Intake {
     return this.#safe === this.#written ? waiting : waiting + this.#safe.waiting;
   }
 
-  /** How long the oldest waiting sender has waited. */
   get longestWaitMs(): number {
     const nowMs = this.#parts.clock.monotonicMs();
     const { oldestMs: writtenMs = nowMs } = this.#written;

@@ -78,7 +78,6 @@ export class SendAnswer {
     this.#traced = tracedPieces(this.#host, tracing);
   }
 
-  /** The fields of the answer, for the general encoder. */
   fields(sent: Omit<Sent, 'opaque'>): WireFields {
     const { logOffset, batch, queueId, queueOffset, keys, keyStart, keyBytes, recallHandle } = sent;
     const transactionId = keys.toString('utf8', keyStart, keyStart + keyBytes);

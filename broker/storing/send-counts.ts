@@ -9,7 +9,6 @@ export class SendCounts {
   messages = 0;
   bytes = 0;
   refused = 0;
-  /** Delayed messages that have reached their topics. */
   delayedMessages = 0;
   delayedBytes = 0;
   readonly #sizesOf: (topic: Topic, arrival: Arrival) => HistogramSeries;

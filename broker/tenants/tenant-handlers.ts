@@ -63,8 +63,7 @@ export function tenantHandlers(
           refuse('save the tenant', 'it needs authenticationEnabled and authorizationEnabled');
         }
         const settings = changed(tenants, subject, tenantChange.decode(body));
-        // Remove the grants on topics that the tenant gives up: their next owner has not agreed to
-        // them.
+        // Remove grants on topics that the tenant gives up. The next owner has not agreed to them.
         for (const grant of tenants.all.get(subject)?.given ?? []) {
           if (!ownsName(settings, grant.topic)) tenants.put(grantKeyOf(grant), {}, nowMs);
         }

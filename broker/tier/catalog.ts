@@ -115,8 +115,8 @@ export class TierCatalog {
   }
 
   /**
-   * Notes where the entry's record is. This must be exact: only a cut that removes it causes a
-   * snapshot.
+   * Notes the log offset of an entry's journal record. The offset must be exact, because a new snapshot
+   * follows a cut of the log only if the cut removes the record.
    */
   noteRecord(key: string, logOffset: number): void {
     if (this.#unsettled.has(key)) this.#unsettled.set(key, logOffset + 1);

@@ -90,9 +90,7 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   return errors;
 }
 
-/**
- * Returns a function that finds a file's packs with live messages. `last` identifies the live topics.
- */
+/** Returns a function that finds a file's packs to keep. `last` shows which topics are current. */
 function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFile | undefined) {
   const byKey = new Map(
     Array.from(cutoffs(), ([name, cutoffMs]) => [topicKey(name), { name, cutoffMs }]),

@@ -219,9 +219,7 @@ class FileUpload {
     queue.bytes += size;
   }
 
-  /**
-   * Finds the record's queue. If its offset goes back, the topic was recreated, and the queue restarts.
-   */
+  /** Finds the record's queue. A lower offset means a recreated topic, so the queue restarts. */
   #queueOf({ logOffset, queueId, queueOffset }: ScannedRecord, topic: SortedTopic): SortedQueue {
     const known = topic.queues.get(queueId);
     if (known !== undefined && queueOffset >= known.end) return known;

@@ -34,7 +34,6 @@ export interface IndexEntry {
 
 export type Indexed = Pick<TieredFile, 'indexSlots'>;
 
-/** The number of slots for each kind. */
 export function countSlots(logBytes: number): number {
   return Math.ceil(logBytes / LOG_BYTES_A_SLOT);
 }

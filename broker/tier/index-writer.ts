@@ -32,7 +32,6 @@ export class IndexWriter {
   readonly #properties = new PropertyList();
   readonly #entry = viewed(Buffer.alloc(ENTRY_BYTES));
   #sorter: RecordSorter | undefined;
-  /** The size of the entries that were counted. */
   bytes = 0;
 
   constructor(file: Indexed & { readonly start: number }) {

@@ -67,8 +67,8 @@ export class LightReads {
   }
 
   /**
-   * Starts a load if `find` needs one, and calls `done` when it ends or fails. False if none is
-   * awaited.
+   * Starts a load if `find` needs one, and calls `done` when the load succeeds or fails. Returns false,
+   * and never calls `done`, if waiting would not help `find`.
    */
   loads(queue: LightQueue, offset: number, done: () => void): boolean {
     return this.#loadIfMissing(this.#stateOf(queue), offset)?.push(done) !== undefined;

@@ -96,9 +96,7 @@ export class RecordSorter {
     section.used += size;
   }
 
-  /**
-   * Yields the sorted records, which must have no gaps from 0 on. A part is valid until the next one.
-   */
+  /** Yields the sorted records, which must have no gaps. A part is valid until the next is taken. */
   async *sorted(): AsyncGenerator<Buffer> {
     const largest = this.#sections.reduce((most, one) => Math.max(most, one?.bytes ?? 0), 0);
     const memory = Buffer.allocUnsafeSlow(largest);

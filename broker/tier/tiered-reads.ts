@@ -26,7 +26,7 @@ const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
 const RETRY_MS = 300;
-/** Limit of parallel searches for a queue's start, which must not delay readers. Others are dropped. */
+/** Maximum parallel searches for a queue's start, so that they do not delay readers. */
 const SEARCHES_MAX = 4;
 /** After this time, a queue without tiered messages is searched again. */
 const EMPTY_MS = 60_000;
@@ -157,8 +157,7 @@ export class TieredReads {
   }
 
   #readAhead(state: QueueState, part: Part): void {
-    // Prefetch only within the reader's cache share. Further parts would be evicted before they are
-    // read.
+    // Prefetch only within the reader's cache share. More parts would be evicted before their use.
     let left = Math.min(PARTS_AHEAD, Math.floor(this.#shareBytes / bytesOf(part)) - 1);
     let last: Extent | undefined = part;
     for (; last !== undefined && last.end < state.queue.minOffset && left > 0; left--) {
@@ -240,9 +239,7 @@ export class TieredReads {
     return skipRecords(await history.read(found.file, run), 0, fromMs).first ?? run.end;
   }
 
-  /**
-   * Tries the cache first. It has the messages of active readers, so mostly idle readers cost requests.
-   */
+  /** Tries the cache first. Active readers hit it, so mostly idle readers cause requests. */
   #timeOf(state: QueueState, offset: number): number | undefined | Promise<void> {
     const fromMs = this.#parts.cutoffMs(state.keptMs);
     const part = findPart(state, offset);

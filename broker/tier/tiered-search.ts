@@ -143,8 +143,7 @@ export class TieredSearch {
       const queue = store.topic(topic).queue(queueId);
       if (queueOffset >= queue.maxOffset) return false;
       if (queue.minOffset > 0) return true;
-      // If the log still has the queue's first message, the topic is new, and the tiered one was
-      // deleted.
+      // If the log still has the queue's first message, the tiered topic was deleted and recreated.
       if (!store.awaitsEntry(queue, 0)) return queue.isGone(0, store.minOffset);
       throw new Failure('SystemBusy', `A queue of ${topic} is being repaired`);
     });

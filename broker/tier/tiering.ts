@@ -91,9 +91,7 @@ export class Tiering {
   #isUsed = false;
   /** Aborted when this broker is no longer the master. */
   #term: AbortController | undefined;
-  /**
-   * The background work of all periods as master. They run in sequence, as they share a temporary file.
-   */
+  /** The background work as master. Terms run in sequence, because they share a temporary file. */
   #work: Promise<unknown> = Promise.resolve();
   /** Cached totals, and the list of files that they were computed from. */
   #totals: { readonly of: readonly TieredFile[]; readonly sums: Totals } | undefined;
@@ -153,7 +151,6 @@ export class Tiering {
     return [...new Set(this.#sums.keyIds.concat(this.#uploads.keyId ?? []))];
   }
 
-  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
   get runtimeInfo(): Record<string, string> {
     return this.#isUsed ? tierInfo(this.#state()) : {};
   }

@@ -103,9 +103,7 @@ export class Uploads {
     return catalog.findIncomplete(store.minOffset) ?? this.next;
   }
 
-  /**
-   * Whether uploads must stop yielding to clients. Runs in a timer, so it must not throw `DiskError`.
-   */
+  /** Whether uploads must stop yielding to clients. A timer calls this, so it catches `DiskError`. */
   #isUrgent(sinceMs: number): boolean {
     const { config, runtime, store } = this.#parts;
     let freeBytes = 0;
@@ -163,7 +161,8 @@ export class Uploads {
   }
 
   /**
-   * Each queue's first offset in the log. A skipped table's file has left the disk, so it ends there.
+   * Returns each queue's first offset in the log. These offsets replace a skipped queue table: a table
+   * is skipped only after its file has left the disk, so the log begins where that file ends.
    */
   #listLogStarts(topics: Iterable<string>): Map<string, number> {
     const starts = new Map<string, number>();

@@ -58,9 +58,7 @@ export interface SavedTimers extends Delivered {
   /** Number of times that the file was saved, and the time of the last save. */
   readonly counter: number;
   readonly savedMs: number;
-  /**
-   * Undefined if RocketMQ wrote the file. If `sum` is missing, the wheel does not match the timer log.
-   */
+  /** Undefined if RocketMQ wrote the file. A missing `sum` means that the wheel is outdated. */
   readonly ours: { readonly next: number; readonly sum: number | undefined } | undefined;
 }
 

@@ -205,8 +205,7 @@ export class TimerIndex {
     this.next = Math.max(this.next, queue.minOffset);
     for (let left = count; left > 0 && this.next < queue.maxOffset; left--) {
       const record = this.#reader.at(queue, this.next);
-      // Stop at damage. An intact entry without a record stands for a message lost with part of the
-      // log.
+      // Stop at damage. An intact entry without a record is a message that the log has lost.
       if (record === undefined && !store.isIntact(queue, this.next)) return false;
       if (record !== undefined && !this.#follow(record, arrived)) return false;
       this.next++;

@@ -84,7 +84,6 @@ export class TimerLog {
     return this.#end;
   }
 
-  /** The end of the units that are written to files. */
   get writtenEnd(): number {
     return this.#writtenEnd;
   }

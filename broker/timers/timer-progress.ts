@@ -46,9 +46,7 @@ export class TimerProgress {
     this.#now = delivered;
   }
 
-  /**
-   * Called when this broker stops delivering. If it is re-elected with the same log, it resumes here.
-   */
+  /** Called when delivery stops. If this broker is re-elected with the same log, it resumes here. */
   stop(): void {
     if (this.#now === this.#settled) return;
     this.#settling = this.#now;
@@ -63,9 +61,7 @@ export class TimerProgress {
     this.#adopted = delivered;
   }
 
-  /**
-   * Drops adopted progress beyond `logEnd`, because the rest of the former master's log will not come.
-   */
+  /** Drops adopted progress beyond `logEnd`: the rest of the former master's log will not come. */
   forgetAdopted(logEnd: number): void {
     if ((this.#adopted?.logEnd ?? 0) > logEnd) this.#adopted = undefined;
     if ((this.#settling?.logEnd ?? 0) > logEnd) this.#settling = undefined;

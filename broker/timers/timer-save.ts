@@ -82,8 +82,7 @@ export class TimerSave {
     try {
       const saved = check.load();
       if (saved === undefined) return;
-      // If Gantry's part of the file is missing, empty the timer log, so that the whole topic is read
-      // again.
+      // If the file lacks Gantry's part, empty the timer log, so that the topic is read again.
       this.#writeNow({
         ...limitTo(saved, queueEnd),
         logEnd: saved.ours ? saved.logEnd : 0,

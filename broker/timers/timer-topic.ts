@@ -78,10 +78,7 @@ export class TimerTopic {
     return this.route(target, properties.set(PROPERTY.TIMER_DELAY_MS, String(delayMs)));
   }
 
-  /**
-   * Routes a timed message and updates `properties`; undefined if it need not wait. Call `require`
-   * first.
-   */
+  /** Call `require` first. Updates `properties`, or returns undefined if the message need not wait. */
   route({ topic, queueId }: Target, properties: PropertyList): TimedDestination | undefined {
     if (timeRequest(properties) === undefined) return undefined;
     const { clock, config, topics } = this.#parts;

@@ -1,6 +1,5 @@
 /**
- * The file `timerwheel` has a slot for each time step of two weeks. A slot points to the timer log's
- * units of its messages:
+ * The file `timerwheel` covers two weeks in slots. Each slot points to its messages in the timer log:
  *
  *     i64 start of the slot, divided by its length | i64 first unit | i64 last unit
  *     i32 number of messages, minus the recalled ones | i32 kept as it is
@@ -164,8 +163,7 @@ export class TimerWheel {
     const folder = this.#path.slice(0, this.#path.lastIndexOf('/'));
     for (const { name } of this.#disk.list(folder)) {
       if (!/^timerwheel\.\d+$/.test(name)) continue;
-      // Rename first, which takes effect at once. If the removal then fails, the file only wastes
-      // space.
+      // Rename first, which takes effect at once. A failed removal then only wastes space.
       const path = `${folder}/${name}`;
       this.#disk.rename(path, `${path}.old`);
       this.#disk.remove(`${path}.old`).catch(() => undefined);

@@ -182,7 +182,6 @@ export class Timers {
     if (this.#saved !== undefined) this.#prepare();
   }
 
-  /** Begins to deliver, as master. */
   start(): void {
     this.#progress.forgetAdopted(this.#parts.store.writtenEnd);
     this.settleAdopted();

@@ -35,7 +35,6 @@ export function createForSend(
   });
 }
 
-/** The topic for a group's retries or dead letters, created if missing. */
 export function createForGroup(
   topics: Topics,
   name: string,

@@ -11,7 +11,6 @@ const GROUP_START = retryTopic('').length;
 export class PopRetries {
   readonly #byTopic = new Map<string, string[]>();
 
-  /** Call this for each new topic. */
   add(name: string): void {
     for (const topic of possibleTopicsOf(name)) {
       const names = this.#byTopic.get(topic);

@@ -43,7 +43,6 @@ export function unstoredTopic(config: TopicConfig): Topic {
 export class Topic {
   readonly name: string;
   readonly bytes: Buffer;
-  /** `hashBytes` of the name. */
   readonly hash: number;
   /** Replaced by a new object when an operator changes the topic. */
   config: TopicConfig;
@@ -60,7 +59,6 @@ export class Topic {
   /** Whether duplicate sends are stored only once, even if the sender does not ask for that. */
   isIdempotent: boolean;
   quota: Quota | undefined;
-  /** Whether this topic is the parent of lite topics. */
   isLite = false;
   /** The topic's own retention time. */
   keptMs: number | undefined = undefined;
@@ -152,9 +150,7 @@ export class Topic {
     return !this.#isJournal && (this.config.perm & permission) === permission;
   }
 
-  /**
-   * Applies the attributes to the store. Call this again when tiered storage is attached to the store.
-   */
+  /** Applies the attributes to the store. Call this again when the store gets tiered storage. */
   applyAttributes(): void {
     const { attributes } = this.config;
     const cleanup = cleanupOf(attributes);

@@ -43,7 +43,6 @@ export class Topics {
   readonly #fresh = new Set<Topic>();
   /** Names of topics changed or removed since the last `takeChange`. */
   readonly #changed = new Set<string>();
-  /** Whether there are changes that `topics.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<TopicConfig>;
   /** Checks the tenants' limits, and throws a `Failure` if they are exceeded. Set by `limits/`. */
@@ -143,7 +142,6 @@ export class Topics {
     if (!this.put(config) && topic !== undefined) changeState(() => this.#moved([topic], []));
   }
 
-  /** Creates a topic that does not exist yet. */
   create(config: TopicConfig): Topic {
     this.put(config);
     const topic = this.find(config.topicName);
@@ -218,7 +216,6 @@ export class Topics {
     }
   }
 
-  /** The content of `topics.json`. */
   toBody(): TopicConfigTable {
     return { dataVersion: this.#version, topicConfigTable: this.#configs };
   }

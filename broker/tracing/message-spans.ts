@@ -128,9 +128,7 @@ export class MessageSpans {
     this.#endWhere(({ openedMs }) => openedMs < sinceMs, 'stored, but not safe in time');
   }
 
-  /**
-   * Called when the log has lost the records from `from` on. `reason` is set if senders were refused.
-   */
+  /** Called when the log has lost records from `from` on. `reason` is set if senders were refused. */
   forgetFrom(from: number, reason?: string): void {
     this.#records.forgetFrom(from);
     if (reason !== undefined) this.#endWhere(({ logOffset }) => logOffset >= from, reason);
@@ -302,9 +300,7 @@ function placeOf({ queueOffset, retries }: TracedRecord): Attributes {
   return { 'gantry.queue_offset': queueOffset, 'gantry.retries': retries };
 }
 
-/**
- * Recognizes retries that consumers send themselves: if a send-back fails, or if they consume in order.
- */
+/** Consumers send retries themselves if a send-back fails, and always if they consume in order. */
 function purposeOf(topic: string): Pick<Span, 'operation' | 'group'> {
   if (!isDerivedTopic(topic)) return { operation: 'store' };
   const group = topic.slice(topic.indexOf('%', 1) + 1);

@@ -34,7 +34,6 @@ export class TracedRecords {
     this.#records.length = this.indexFrom(logOffset);
   }
 
-  /** The index of the first record at or after `logOffset`. */
   indexFrom(logOffset: number): number {
     const records = this.#records;
     let [low, high] = [0, records.length];

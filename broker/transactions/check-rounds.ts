@@ -1,7 +1,4 @@
-/**
- * Periodically goes through the open transactions, and either asks each producer or abandons the
- * transaction.
- */
+/** Checks the open transactions periodically: asks their producers, or abandons the transactions. */
 import {
   type DecodedRecord,
   formatProperties,
@@ -100,8 +97,7 @@ export class CheckRounds {
       if (isOver) {
         this.#round = undefined;
         nextMs = config.transactionCheckInterval;
-        // Save the progress: a former master may not have saved its own, and old progress delays
-        // retention.
+        // Save the progress, because a former master's outdated progress would delay retention.
         this.#ends.saveProgress();
       } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
         nextMs = config.transactionTimeOut;
@@ -133,8 +129,7 @@ export class CheckRounds {
     const properties = parseProperties(message.properties);
     const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
     if (checks === 0 && ageOf(half, nowMs) < immunityMs(properties)) return true;
-    // After a restore, count the age from the restore: the producer has not been asked since the
-    // backup.
+    // After a restore, the age restarts, because the producer was not asked since the backup.
     const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
     const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
     const hasExpired = bornMs < store.expiry.cutoffMs(usualRetentionHours(config) * HOUR_MS);

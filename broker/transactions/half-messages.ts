@@ -96,9 +96,7 @@ export class HalfMessages {
     });
   }
 
-  /**
-   * Whether all decisions in the log are known, even unconfirmed ones. If not, a commit could repeat.
-   */
+  /** Whether all decisions in the log are read, even unconfirmed ones. If not, commits may repeat. */
   knowsAllEnds(): boolean {
     const { nextOffset } = this.#store.topic(OPERATION_HALF_TOPIC).queue(QUEUE);
     return this.reader.keepUp() && this.reader.nextOf(OPERATIONS) >= nextOffset;
@@ -181,7 +179,6 @@ export class HalfMessages {
     this.#openByTopic.set(topic, (this.#openByTopic.get(topic) ?? 0) + change);
   }
 
-  /** The open half messages, oldest first. */
   all(): MapIterator<HalfMessage> {
     return this.#open.values();
   }
@@ -268,8 +265,8 @@ export class HalfMessages {
   }
 
   /**
-   * Reading begins at the first operation after the first half message to read. The saved progress of
-   * the operations is not used, because it may be newer than the saved progress of the half messages.
+   * Finds where to begin reading operations: no later than the first operation after the first half
+   * message to read. The operations' saved progress may be newer than that of the half messages.
    */
   #firstNeededOperation(): number {
     const firstHalf = this.neededFrom();

@@ -77,8 +77,7 @@ export class ProducerChecks {
     const { clock, producers, random } = this.#parts;
     const properties = parseProperties(half.properties);
     const best = findBest(producers, half, properties);
-    // Accept a busy producer if necessary: the check is already counted, and others may have gone
-    // first.
+    // Accept a busy producer if necessary, because this check has already been counted.
     const members = best.filter(best.some(canTakeCheck) ? canTakeCheck : canTakeCountedCheck);
     const member = members.length > 0 ? members[random.below(members.length)] : undefined;
     if (member === undefined) return;

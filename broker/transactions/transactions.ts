@@ -168,9 +168,7 @@ export class Transactions implements LogTable {
     this.#rounds.stop();
   }
 
-  /**
-   * Saves the progress once the log before it is safe. Notes were already appended with their commits.
-   */
+  /** Saves the progress once the log before it is safe. Notes are appended with their commits. */
   write(): Written {
     if (!this.#isRunning) return 'all';
     if (this.#mustNote) this.#mustNote = !this.#catchUp() && !this.#noteUnread();
@@ -292,9 +290,7 @@ export class Transactions implements LogTable {
     );
   }
 
-  /**
-   * Whether the last quarter of the limit is reached. It is reserved for topics with few transactions.
-   */
+  /** Whether only the last quarter of the limit is left. It is for topics with few transactions. */
   get isNearlyFull(): boolean {
     return this.#halves.size >= (this.#openMax * 3) / 4;
   }
@@ -337,8 +333,8 @@ export class Transactions implements LogTable {
   }
 
   /**
-   * Appends the missing note before loading ends. Once other records follow, no master finds the
-   * commit.
+   * Appends the missing note without waiting until the open transactions are loaded. Once other records
+   * follow the commit, no master could find the commit any more.
    */
   #noteUnread(): boolean {
     if (this.#unnoted === undefined || this.#parts.escaped.isAwaited) return false;

@@ -145,9 +145,7 @@ function warnWithoutServerUser({ config, log, users }: AccessParts): void {
   }
 }
 
-/**
- * Like `topicAt`, but null if the message is not loaded. The request is checked again after the load.
- */
+/** Like `topicAt`, but null if the message is not loaded. The check is repeated after the load. */
 export function loadedTopicAt(
   { namedMessages, store }: Pick<AccessParts, 'namedMessages' | 'store'>,
   logOffset: number,

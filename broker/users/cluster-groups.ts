@@ -1,7 +1,4 @@
-/**
- * Finds the broker groups of this cluster, for the code that shares users and their usage between
- * groups.
- */
+/** Finds the broker groups of this cluster, so that they can share users and their usage. */
 import { type ClusterInfo, clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
 import { nameServerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';

@@ -13,10 +13,7 @@ const CIPHER = 'aes-256-gcm';
 const TAG_START = 12;
 const TEXT_START = 28;
 
-/**
- * The key for one answer. It depends on the access settings, so only equally strict brokers share
- * users.
- */
+/** The key for one answer. Brokers with different access settings get different keys on purpose. */
 export function keyOf(password: string, config: BrokerConfig, nonce: string): Buffer {
   const { accessLogOnly, authorizationEnabled, brokerClusterName } = config;
   const purpose = ['users', brokerClusterName, accessLogOnly, authorizationEnabled, nonce];

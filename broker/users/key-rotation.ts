@@ -83,7 +83,6 @@ export class KeyRotation {
     return hasKeys;
   }
 
-  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. */
   get runtimeInfo(): Record<string, string> {
     if (!this.#isShown) return {};
     const { backups, passwords, tier } = this.#needs();

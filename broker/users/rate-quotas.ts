@@ -27,9 +27,7 @@ export interface RateQuotaParts {
 /** Property bytes that are not counted, because clients and brokers add properties to every message. */
 const FREE_PROPERTIES_BYTES = 1024;
 
-/**
- * The bytes that a send counts against a quota. In a batch, each message has the header's properties.
- */
+/** The bytes that a send counts against a quota. A batch's properties count for each message. */
 export function sentBytes(bodyBytes: number, propertiesBytes: number, messages = 1): number {
   return bodyBytes + messages * Math.max(0, propertiesBytes - FREE_PROPERTIES_BYTES);
 }

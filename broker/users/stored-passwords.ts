@@ -51,9 +51,7 @@ export class StoredPasswords {
     return user;
   }
 
-  /**
-   * An unchanged password keeps its encrypted text from `before`, even if this broker cannot read it.
-   */
+  /** An unchanged password keeps its encrypted text from `before`, even if it is unreadable here. */
   encrypt(name: string, user: StoredUser, before: StoredUser | undefined): StoredUser {
     const old = before && this.decrypt(name, before);
     return converted(user, (field, plain) => {

@@ -59,9 +59,7 @@ type UserHandlers = Pick<Handlers<Table>, Extract<keyof Table, `AUTH_${string}`>
 interface Change {
   /** The changed user; undefined to delete the user. */
   readonly user: StoredUser | undefined;
-  /**
-   * The parts that the request sets, even to their current values: other groups may have other values.
-   */
+  /** The parts that the request sets, even if unchanged here: other groups may have other values. */
   readonly named?: readonly string[];
 }
 
@@ -241,8 +239,7 @@ async function save(
   requireKeyFile(parts, stored.user, user);
   const initial = stored.user === undefined && stored.deleted === 0 && users.findInitial(name);
   const before = initial ? initialState(initial) : stored;
-  // If authentication is off, anybody can change users. So add no versions, and no other group copies
-  // them.
+  // If authentication is off, anybody can change users. Add no versions, so no group copies them.
   const state =
     config.authenticationEnabled && (users.find(name) !== undefined || NAME.test(name))
       ? afterChange(before, user, named, clock.wallMs())

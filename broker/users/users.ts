@@ -94,9 +94,7 @@ export class Users {
     return this.#stored;
   }
 
-  /**
-   * Whether the options define the servers' user. A proxy's identity alone (local mode) is not enough.
-   */
+  /** Whether the options define the servers' user. A proxy's identity (local mode) is not enough. */
   get hasServerUser(): boolean {
     return this.#configured.find(this.#configured.own?.accessKey ?? '')?.role === 'any';
   }
@@ -108,8 +106,7 @@ export class Users {
     if (stored?.tenant === undefined) return stored ?? configured;
     let user = this.#bounded.get(stored);
     if (user === undefined) {
-      // A tenant's user is always Normal, even if another group has made the user Super at the same
-      // time.
+      // A tenant's user is always Normal, even if another group made it Super at the same time.
       user = { ...stored, userType: 'Normal', bounds: this.tenants.all.get(stored.tenant) };
       this.#bounded.set(stored, user);
     }
@@ -122,9 +119,7 @@ export class Users {
     return configured?.fixedBy === undefined ? configured : undefined;
   }
 
-  /**
-   * The user who signed the request. Verifies the signature, as authentication may be off or only log.
-   */
+  /** Finds the signer by checking the signature, because authentication may be off or only log. */
   findSigner(command: Command): KnownUser | undefined {
     const user = this.find(command.fields[ACCESS_KEY] ?? '');
     return passwordsOf(user).some((one) => isSignedWith(command, one)) ? user : undefined;
@@ -237,9 +232,7 @@ export class Users {
     this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
   }
 
-  /**
-   * A save makes the old file the fallback copy. If that used another key, a second save replaces it.
-   */
+  /** A save makes the old file the fallback copy. If its keys differ, a second save replaces it. */
   saving(): () => void {
     const { keyIds } = this;
     return () => {

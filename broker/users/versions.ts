@@ -99,7 +99,6 @@ export function withoutEnabling(state: UserState): UserState {
   return { ...state, user: { ...user, versions } };
 }
 
-/** The names of the parts that have a value. */
 export function partNames(user: Parameters<typeof partsOf>[0]): string[] {
   return [...partsOf(user).keys()];
 }

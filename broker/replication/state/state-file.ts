@@ -49,7 +49,7 @@ export interface Saved {
   /** The site that `generation` belongs to, and the site that last answered at `otherSiteAddr`. */
   readonly siteName?: string | undefined;
   readonly otherSiteName?: string | undefined;
-  /** This field and the next are for configured roles. The last start with a possibly lost log tail. */
+  /** From here on, for configured roles: the last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for this slave. */
   readonly origin?: 'async' | 'sync' | undefined;

@@ -1,6 +1,4 @@
-/**
- * The kinds of records in a lost log tail, and which kinds are resent. The first matching kind applies.
- */
+/** The kinds of records in a lost log tail, and which are resent. The first matching kind applies. */
 import {
   BENCHMARK_TOPIC,
   type DecodedRecord,

@@ -34,9 +34,7 @@ export class KnownMessages {
     this.#withIdOf(lost, lost.topic).set(identityOf(lost), -1);
   }
 
-  /**
-   * Whether a compacted topic has a newer message with the same key; undefined if the log cannot tell.
-   */
+  /** Whether a compacted topic has a newer message with the same key; undefined if unknown. */
   hasNewerValue(lost: LostRecord): boolean | undefined {
     const { minOffset, rawLog } = this.#store;
     const keys = lost.properties.get(PROPERTY.KEYS) ?? '';

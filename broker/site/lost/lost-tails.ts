@@ -43,9 +43,7 @@ export class LostTails {
     for (const tail of this.#tails) this.#enqueue(() => this.#survey(tail));
   }
 
-  /**
-   * A tail that is not read yet counts as one message, so that the operator does not remove the group.
-   */
+  /** An unread tail counts as one message, so that the operator does not remove the group. */
   get messageCount(): number {
     return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 1), 0);
   }

@@ -53,12 +53,10 @@ export class ConvertedFiles implements AsyncDisposable {
     this.#sortPath = `${root}/gantry-tier.tmp`;
   }
 
-  /** The log offset up to which the catalog reaches. */
   get end(): number {
     return this.#catalog.end;
   }
 
-  /** Removes the objects of an upload that was interrupted. */
   async removeUnfinished(): Promise<void> {
     const { bucket, runtime } = this.#parts;
     const noted = readText(runtime.disk, this.#notePath);

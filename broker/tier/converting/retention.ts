@@ -1,6 +1,4 @@
-/**
- * Compares RocketMQ's retention time for tiered messages with this broker's, which must not be shorter.
- */
+/** Checks that this broker keeps tiered messages at least as long as RocketMQ did. */
 import { type StoppedStore, StoreError } from '../../../store/mod.ts';
 import type { BrokerConfig } from '../../config.ts';
 import { cleanupOf } from '../../topics/attributes.ts';

@@ -96,9 +96,7 @@ export class TieredQueueReader implements Disposable {
     this.#entries = open('CONSUME_QUEUE', queue.entries);
   }
 
-  /**
-   * The range of queue offsets whose records RocketMQ has not removed. Entries outlive their records.
-   */
+  /** The queue offsets whose records RocketMQ has not removed. Entries outlive their records. */
   findRange(): { first: number; end: number } {
     const { entries, records } = this.#queue;
     const end = Math.floor(Math.max(entries.end, this.#entries.findEnd()) / ENTRY_BYTES);

@@ -21,9 +21,7 @@ export interface Replica {
   /** Identifies the process that registered last. A restart or a copied store gives another id. */
   readonly startId?: string | undefined;
   readonly earlierLog?: EarlierLog | undefined;
-  /**
-   * Set if a new store has asked for an id at this address, and this replica has not registered since.
-   */
+  /** Set if a new store has asked for an id at this address since this replica last registered. */
   readonly isReplaced?: true | undefined;
 }
 
@@ -40,13 +38,9 @@ export interface Safety {
   readonly mayLackTail?: boolean | undefined;
   /** A lower bound of the confirm offset when the term ended. A restarted controller needs it. */
   readonly confirmOffset?: number;
-  /**
-   * The last master epoch that was allowed to begin although confirmed records may have been missing.
-   */
+  /** The last master epoch that was allowed to begin without all confirmed records. */
   readonly lossEpoch: number;
-  /**
-   * Whether nothing is confirmed yet, so that a broker with a better log may still replace the master.
-   */
+  /** Whether nothing is confirmed yet, so that a broker with a better log may replace the master. */
   readonly isBlank: boolean;
 }
 
@@ -63,9 +57,7 @@ export interface BrokerGroup {
   /** The members have every acknowledged message, except for up to `laggingMax` members. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
-  /**
-   * Valid only if its `syncStateSetEpoch` is current: a controller of version 0.1 does not update it.
-   */
+  /** Valid only if its `syncStateSetEpoch` is current. Version 0.1 does not update this field. */
   readonly safety?: Safety & { readonly syncStateSetEpoch: number };
   /** Past changes, oldest first. `election-history.ts` has the rules. */
   readonly history?: readonly GroupEvent[];

@@ -189,9 +189,7 @@ function orJraft(plain: string, part: 'peers' | 'selfId') {
   return { says: `\`${plain}\`, or what the keys \`jRaft…\` say`, of };
 }
 
-/**
- * Checks the jRaft keys, because controllers that disagree about their group could each elect a master.
- */
+/** Checks the jRaft keys: controllers that disagree about their group could each elect a master. */
 function findJraftMistake(config: ControllerConfig): string | undefined {
   if (config.controllerType !== 'jRaft') return undefined;
   const { isWhole, peers, selfId } = jraftGroup((key) => config[key]);

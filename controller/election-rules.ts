@@ -290,8 +290,7 @@ export function isOutdated({ group, alive }: Situation): boolean {
       (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
       ((it.seenMasterEpoch ?? 0) >= masterEpoch && (it.seenSetEpoch ?? 0) > syncStateSetEpoch),
   );
-  // If enough brokers agree with the controllers, ignore the others: a foreign store may have any
-  // epoch.
+  // If enough brokers agree, ignore the others, because a foreign store may have any epoch.
   const agreeing = alive.filter(
     (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch && !later.includes(it),
   );
@@ -304,9 +303,7 @@ export function isOutdated({ group, alive }: Situation): boolean {
   return isMajority || believed.some(({ brokerId }) => completeReplicas(group).includes(brokerId));
 }
 
-/**
- * Builds the command that applies `choice`. If there is no choice, the command ends the master's term.
- */
+/** Builds the command that applies `choice`. If there is no choice, it ends the master's term. */
 export function commandFor(now: Situation, choice: Choice | undefined, cause: Cause) {
   const { alive, confirmedByDead, group } = now;
   const command = { kind: 'elect-master', brokerName: group.brokerName, ...NOBODY, cause } as const;

@@ -107,7 +107,7 @@ const ofBrokers = {
 
   async CONTROLLER_ELECT_MASTER({ header }, parts) {
     const [{ brokerName, designateElect }, { elections, groups }] = [header, parts];
-    // Java's controllers ask without a broker by sending -1.
+    // RocketMQ sends -1 if the request names no broker.
     const brokerId = header.brokerId === -1 ? undefined : header.brokerId;
     const why = designateElect === true ? 'requested' : 'notAlive';
     const election = elections.of(brokerName);
@@ -237,8 +237,7 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     if (header.group !== group || message.to !== self) {
       const expected = `this is "${self}" of "${group}"; check controllerDLegerPeers`;
       const found = `"${message.to}" of "${header.group}"`;
-      // An old DNS record may have led here. Close the connection, so that the sender resolves it
-      // again.
+      // An old DNS record may have led here. Disconnect, so that the sender resolves the name again.
       connection.destroy();
       throw new Failure('InvalidParameter', `Cannot take a message for ${found}: ${expected}`);
     }

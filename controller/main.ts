@@ -31,6 +31,7 @@ interface ControllerOptions {
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
+  /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
 

@@ -152,7 +152,6 @@ export class MasterElection {
     return new Failure('ElectMasterFailed', reason);
   }
 
-  /** The broker to which the master should hand over. */
   findSuccessor(): number | undefined {
     const [{ group }, wanted] = [this, this.#wanted];
     if (wanted === undefined || wanted.masterEpoch !== group?.masterEpoch) return undefined;

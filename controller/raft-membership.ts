@@ -56,8 +56,7 @@ export class RaftMembership {
     if (node.leader) this.#ledMs = clock.monotonicMs();
     if (this.#done) return OUTDATED;
     const isLong = clock.monotonicMs() - this.#ledMs > LEADERLESS_TIMEOUTS * config.electionMs;
-    // Do not warn if this controller was removed from the peers: it is normal that no leader contacts
-    // it.
+    // Do not warn if this controller was removed from the peers, because no leader contacts it then.
     return isLong && findOwnPeer(config) ? NO_LEADER : undefined;
   }
 }

@@ -43,8 +43,7 @@ export class Relay {
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
     }
-    // Close instead of refusing: a refusal would claim that the request had no effect, which is
-    // unknown.
+    // Disconnect. A refusal would claim that the request had no effect, which is not known.
     connection.destroy();
     return NO_ANSWER;
   }

@@ -45,7 +45,6 @@ function split(message: Message): [head: unknown, data?: readonly Buffer[]] {
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 const kinds: readonly unknown[] = ['data', 'empty', 'members'] satisfies EntryKind[];
 
-/** The types of fields, each with its check. */
 const checks = {
   text: (value: unknown) => typeof value === 'string',
   count: isCount,

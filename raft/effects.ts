@@ -1,7 +1,4 @@
-/**
- * The initial state that the driver gives to the state machine in `raft.ts`, and the effects it gets
- * back.
- */
+/** The initial state of the state machine in `raft.ts`, and the effects that it gives its driver. */
 import type { Entry, Message, Snapshot, Vote } from './message.ts';
 
 /** What a node had on disk when it started. */

@@ -77,8 +77,7 @@ export class FollowerProgress {
    */
   onRejected(previousIndex: number, candidate: number): void {
     if (previousIndex <= this.match) {
-      // So many rejections cannot be late answers: the follower must be running on an old copy of its
-      // disk.
+      // So many rejections cannot be late answers: the follower runs on an old copy of its disk.
       if (++this.#doubts === DOUBTS_MAX) this.onDataLost(Math.min(previousIndex, candidate));
       return;
     }

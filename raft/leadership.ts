@@ -26,9 +26,7 @@ export class Leadership {
   readonly #followers = new Map<string, FollowerProgress>();
   /** The first entry of this term. Once it is committed, the leader knows the commit index. */
   readonly #firstIndex: number;
-  /**
-   * The current heartbeat round. An answer proves that this node was the leader when its round began.
-   */
+  /** The heartbeat round. An answer proves that this node was the leader when its round began. */
   #round = 0;
   #sentRound = 0;
   #reads: { readonly ticket: number; readonly round: number }[] = [];
@@ -93,15 +91,12 @@ export class Leadership {
     }
   }
 
-  /**
-   * Returns the new commit index, given the current `commit` and the last index `saved` on this disk.
-   */
+  /** Returns the new commit index. `commit` is the current one; `saved` is the last durable index. */
   committed(commit: number, saved: number): number {
     const reached = reachedByMajority(this.#log.members, (id) =>
       id === this.#options.id ? saved : this.#quorumValue(id, 'match'),
     );
-    // Commit only entries of this term: an older entry may still be replaced, even if a majority has
-    // it.
+    // Commit only entries of this term. An older entry may be replaced even if a majority has it.
     if (this.#log.termAt(reached) !== this.#options.term) return commit;
     return Math.max(commit, reached);
   }

@@ -34,7 +34,6 @@ export class RaftLog {
     return this.#memberships.at(-1)?.members ?? [];
   }
 
-  /** The index at which the current members were set. */
   get membersIndex(): number {
     return this.#memberships.at(-1)?.index ?? 0;
   }
@@ -70,9 +69,7 @@ export class RaftLog {
     );
   }
 
-  /**
-   * Returns entries from `first` to `last`. Stops when `bytesMax` is reached, but returns at least one.
-   */
+  /** Returns entries from `first` to `last`. Stops at `bytesMax`, but returns at least one. */
   slice(first: number, last: number, bytesMax = Number.POSITIVE_INFINITY): Entry[] {
     const from = first - this.#snapshot.index - 1;
     const to = last - this.#snapshot.index;
@@ -93,7 +90,6 @@ export class RaftLog {
     this.append(newer);
   }
 
-  /** The members as they were at `index`, for a snapshot. */
   membersAt(index: number): readonly Member[] {
     return this.#memberships.findLast((membership) => membership.index <= index)?.members ?? [];
   }

@@ -39,7 +39,6 @@ export interface Vote {
   readonly isBehind?: true;
 }
 
-/** The last entry of a log. */
 export interface LogPosition {
   readonly lastIndex: number;
   readonly lastTerm: number;

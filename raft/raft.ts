@@ -89,7 +89,6 @@ export class Raft {
     return this.#voter.vote;
   }
 
-  /** The node that leads in this term, if it is known. */
   get leader(): string | undefined {
     return this.#voter.leader;
   }
@@ -140,7 +139,6 @@ export class Raft {
     } else if (this.#voter.hasTimedOut) this.campaign('pre-vote');
   }
 
-  /** Starts an election without waiting for the election timeout. */
   campaign(kind: 'pre-vote' | 'transfer'): void {
     if (this.#leadership === undefined && this.#mayCampaign()) this.#voter.campaign(kind);
   }

@@ -39,7 +39,7 @@ const UNFIT_TIMEOUTS = 4;
 const NEW_TERM_TIMEOUTS = 5;
 /** Number of saves on other nodes that a node waits for after its own: a vote, and two logs' terms. */
 const SAVES_AWAITED = 3;
-/** Limit for that wait, in election timeouts, so that one very slow save does not block campaigns. */
+/** Maximum number of election timeouts by which one very slow save may delay a campaign. */
 const SAVES_TIMEOUTS_MAX = 10;
 
 export interface StreamedLog {
@@ -117,7 +117,6 @@ export class StreamRaft {
     return this.#voter.vote.term;
   }
 
-  /** The node that leads in this term, if it is known. */
   get leader(): string | undefined {
     return this.#voter.leader;
   }
@@ -154,8 +153,7 @@ export class StreamRaft {
   tick(): void {
     const voter = this.#voter;
     voter.elapsedTicks++;
-    // Ask for votes again: connections between followers are idle, so an answer may have hit a dead
-    // one.
+    // Ask for votes again: an answer may have gone into a dead connection between two followers.
     if (voter.elapsedTicks === this.#options.heartbeatTicks) voter.askAgain();
     this.#patientTicks = Math.max(0, this.#patientTicks - 1);
     this.#leaderlessTicks = this.leader === undefined ? this.#leaderlessTicks + 1 : 0;

@@ -3,9 +3,7 @@ export interface Primary {
   readonly address: string;
   /** The epoch of the broker that has reported this address. */
   readonly epoch: number;
-  /**
-   * Whether this is a guess, because this site may have missed a new master or topic at the other site.
-   */
+  /** Whether this is a guess: this site may have missed a new master or topic at the other site. */
   readonly isGuessed: boolean;
 }
 

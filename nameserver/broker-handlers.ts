@@ -9,7 +9,6 @@ import { memberGroup } from './route-lists.ts';
 
 type Table = typeof nameServerRequests;
 
-/** A JSON body without members. */
 const EMPTY = Buffer.from('{}');
 
 export function brokerHandlers(

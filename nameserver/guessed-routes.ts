@@ -32,9 +32,7 @@ export class GuessedRoutes {
     this.#parts = parts;
   }
 
-  /**
-   * Returns whether the answer is a guess. A missing `route` is a guess if any group may be outdated.
-   */
+  /** Returns whether the answer is a guess. "No route" is a guess if any group may be outdated. */
   checkAnswer(route: RouteAnswer | undefined, connection: ServerConnection): boolean {
     const isGuessed = route?.groups.some(isUnseen) ?? this.#hasUnseenGroup;
     if (isGuessed && this.#mustLeave(connection.remote.host)) this.#closeWhenQuiet(connection);

@@ -37,6 +37,7 @@ const MEMORY_PER_ROUTE_ENTRY = 1024;
 export interface NameServerOptions {
   /** The properties file of the name server. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
+  /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
 

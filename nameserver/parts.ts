@@ -14,7 +14,6 @@ export interface NameServerParts {
   readonly kv: KvConfig;
   readonly unregistrations: Unregistrations;
   readonly onMinIdChange: (change: MinIdChange) => void;
-  /** Start time on the monotonic clock. */
   readonly startMs: number;
   /** The properties file of the name server, to which live changes are written. */
   readonly configFile: string | undefined;

@@ -31,7 +31,6 @@ export function clusters({ clusters: names, departed, groups }: Members): Buffer
   return clusterInfo.encode(content, 'standard');
 }
 
-/** All members of a group; empty for an unknown group. */
 export function memberGroup({ groups }: Routes, cluster: string, brokerName: string): Buffer {
   const brokerAddrs = groups.get(brokerName)?.addresses ?? new Map<number, string>();
   const content = { brokerMemberGroup: { brokerAddrs, brokerName, cluster } };

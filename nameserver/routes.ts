@@ -38,18 +38,13 @@ export interface BrokerIdentity {
   readonly brokerId: number;
 }
 
-/** The part of a broker's topic settings that routes need. */
 export type TopicQueues = Omit<QueueData, 'brokerName'>;
 
-/** A broker's description of itself and its topics. */
 export interface BrokerRegistration extends BrokerIdentity {
   readonly haServerAddr: string;
   readonly zoneName: string | undefined;
   readonly timeoutMs: number | undefined;
-  /**
-   * Undefined for brokers that lack this feature. The feature is then off, and no slave registers
-   * topics.
-   */
+  /** Undefined if the broker lacks this feature. It is then off, and no slave registers topics. */
   readonly enableActingMaster: boolean | undefined;
   readonly dataVersion: DataVersion;
   /** True if the broker has more topics than this registration lists. */
@@ -215,7 +210,6 @@ export class Routes {
     }));
   }
 
-  /** The brokers that registered through `channel`. */
   registeredBy(channel: object): BrokerIdentity[] {
     return this.live.of(channel).map((broker) => this.#identityOf(broker));
   }
@@ -252,10 +246,7 @@ export class Routes {
     });
   }
 
-  /**
-   * Brokers have a separate limit, so that a new master can register even if the topic limit is
-   * reached.
-   */
+  /** Brokers have their own limit, so that a new master can register at the topic limit. */
   #lacksRoomFor({ brokerAddr, cluster }: BrokerIdentity): boolean {
     const isFull = this.live.size * ENTRIES_A_BROKER >= this.entriesMax;
     if (!isFull || this.live.find(cluster, brokerAddr) !== undefined) return false;
@@ -348,8 +339,8 @@ export class Routes {
   }
 
   #isNewVersion({ cluster, brokerAddr, dataVersion, primaryAddr }: BrokerRegistration): boolean {
-    // At a standby, every version is new: the broker may have sent it as a slave, whose topics are
-    // ignored.
+    // Treat every version from a standby as new. The broker may have sent the same version before as an
+    // ordinary slave, and its topics were ignored then.
     if (primaryAddr !== undefined) return true;
     const before = this.live.find(cluster, brokerAddr)?.dataVersion;
     return before === undefined || !isSameVersion(before, dataVersion);

@@ -68,7 +68,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   /** Number of idle sweeps since the last read or write. Counting them avoids clock reads. */
   quietSweeps = 0;
   isSingle = false;
-  /** The tenant account that is charged for the input. Without one, input never waits. */
+  /** The account that is charged for the input. If absent, the input never waits for tenants. */
   account: TimeAccount | undefined;
 
   readonly #limits: ChannelLimits;
@@ -156,7 +156,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     return Math.max(ms < COSTLY_MS ? 0 : ms, this.#cost.expectedMs);
   }
 
-  /** Records a frame's duration. After a costly frame, this connection's turn may be over. */
+  /** Records a frame's duration. After a costly frame, the next frames may have to wait. */
   noteTime(kind: number, ms: number): void {
     this.turn.kindCosts.note(kind, ms);
     this.#lastKind = kind;
@@ -270,7 +270,6 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.connection = connection;
   }
 
-  /** Frees buffers that are not in use. */
   trim(): void {
     this.cutter.trim();
     this.trimOutput();

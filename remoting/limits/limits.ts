@@ -36,7 +36,6 @@ export function bufferBytesMaxOf({ memoryBytes }: Pick<Disk, 'memoryBytes'>): nu
   return Math.max(BUFFER_BYTES_MIN, Math.min(BUFFER_BYTES_MAX, share));
 }
 
-/** Why a server has closed or refused a connection. */
 export type DropReason = 'connections' | 'memory';
 
 export interface LimitFacts {

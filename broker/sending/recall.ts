@@ -129,7 +129,7 @@ function storeRecall(
   const { userName } = request.connection;
   const topic = parts.topics.find(handle.topic);
   parts.quotas.requireCredit(topic, userName);
-  // Store the format that `isRecalled` finds last, so that a retry after a failure stores both.
+  // `isRecalled` looks for the second record, so a retry after a failure stores both records.
   storeMarker(parts, request, handle, [
     [PROPERTY.TIMER_DELETE_UNIQUE_KEY, handle.uniqueKey],
     [PROPERTY.RECALL_REPEATED, 'true'],

@@ -141,7 +141,7 @@ export class UserSharing {
       keyId: path === '' ? users.keyIds.find((id) => id !== NO_KEY) : current?.id,
       process,
     };
-    // An asker that was rolled back may take encrypted text for a password, so do not enable its users.
+    // Enable no users for an older asker: after a rollback it may take encrypted text as a password.
     if (asked.knowsKeys !== true && this.keyIds.length > 0) {
       changes.states = new Map(
         Array.from(changes.states, ([name, state]) => [name, withoutEnabling(state)]),

@@ -1,4 +1,4 @@
-/** Users and their access rules. Choices are read as text, so that a wrong name can be refused. */
+/** Users and their access rules. Enums are read as text, so that an invalid value can be refused. */
 import {
   type BodyOf,
   body,
@@ -13,7 +13,7 @@ import {
 import { Failure } from '../failures/failures.ts';
 import { tenantEntry, tenantInfo } from './tenants.ts';
 
-/** Only in Gantry: limits on one server. All but `connections` are for each second. */
+/** Only in Gantry: a user's limits on one server. All except `connections` are per second. */
 const quota = body({
   connections: maybe(whole),
   receiveBytes: maybe(whole),
@@ -31,26 +31,26 @@ export const RATE_QUOTAS = [
 ] as const;
 export const USER_QUOTAS = ['connections', ...RATE_QUOTAS] as const;
 
-/** In a change, a missing member keeps its value. */
+/** In an update, a field that is left out keeps its value. */
 export const userInfo = body({
-  /** Only in answers about one user: the user's tenant, without `given`. */
+  /** The user's tenant, without the field `given`. Set only in answers about a single user. */
   bounds: maybe(tenantInfo),
-  /** Client certificates with this name sign the user in. In a change, an empty name removes it. */
+  /** A client certificate with this name signs the user in. An update with `''` removes the name. */
   certificateSubject: maybe(text),
-  /** False if no signature can sign the user in. Otherwise answers leave this member out. */
+  /** False if the user cannot sign in with a signature. Otherwise answers leave this field out. */
   hasPassword: maybe(bool),
-  /** The user has all rights within its tenant, and manages the users there. */
+  /** The user has all rights within the tenant, and manages the tenant's users. */
   isTenantAdmin: maybe(bool),
-  /** Only in Gantry: a second password that is valid too, while clients change over. */
+  /** Only in Gantry: a second valid password, for the time in which clients switch passwords. */
   otherPassword: maybe(text),
   password: maybe(text),
-  /** Only in answers with `mayWithhold`. The keys are `password` and `otherPassword`. */
+  /** Versions of `password` and `otherPassword`. Set only if the request has `mayWithhold`. */
   passwordVersions: maybe(tableOf(whole)),
-  /** In a change, a missing limit stays and 0 removes it. */
+  /** In an update, a limit that is left out keeps its value, and 0 removes the limit. */
   quota: maybe(quota),
-  /** In a change, an empty name takes the user out of its tenant. */
+  /** An update with an empty name removes the user from the tenant. */
   tenant: maybe(text),
-  /** `ISSUER:SUB` of the tokens that sign the user in. In a change, an empty text removes it. */
+  /** `ISSUER:SUB` of the tokens that sign the user in. An update with `''` removes the subject. */
   tokenSubject: maybe(text),
   userStatus: maybe(text),
   userType: maybe(text),
@@ -107,14 +107,14 @@ export type KnownGroup = BodyOf<typeof knownGroup>;
 
 export const brokerGroupList = codec(listOf(text));
 
-/** What one broker group tells another. The next request repeats `process` and `position`. */
+/** Changed users, for another broker group. The next request repeats `process` and `position`. */
 export const userChanges = body({
   brokerGroups: tableOf(knownGroup),
   groupsVersion: maybe(whole),
   hasMore: bool,
-  /** The group began empty, so if it lacks a user, that says nothing about the user. */
+  /** The broker group started empty, so a user that is missing there may still exist elsewhere. */
   isNew: bool,
-  /** The key with which the group stores passwords. */
+  /** The id of the key with which the broker group encrypts passwords. */
   keyId: maybe(text),
   position: whole,
   process: text,
@@ -130,7 +130,7 @@ const users = body({
   users: tableOf(storedUser),
 });
 
-/** The errors of this codec do not quote the text, which has passwords. */
+/** The errors of this codec do not quote the input, because the input contains passwords. */
 export const userTable: typeof users = {
   ...users,
   decode(bytes) {

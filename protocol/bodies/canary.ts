@@ -1,4 +1,4 @@
-/** Only in Gantry: groups with a canary, in the saved tables and in the answer for tools. */
+/** Only in Gantry: the state of consumer groups with a canary, as saved and as reported to tools. */
 import {
   type BodyOf,
   body,
@@ -16,8 +16,8 @@ export const CONSUMER_VERSIONS = ['stable', 'canary'] as const;
 export type ConsumerVersion = (typeof CONSUMER_VERSIONS)[number];
 
 /**
- * How far the messages of each version are consumed, by queue id. A queue without an entry is at the
- * committed offset of the group.
+ * The consumer offsets of the stable and the canary version, by queue id. If a queue has no entry, the
+ * group's committed offset applies.
  */
 export const canaryOffsets = body({
   /** The SQL92 expression that selects the messages of the canary. */
@@ -29,7 +29,7 @@ export const canaryOffsets = body({
 });
 export type CanaryOffsets = BodyOf<typeof canaryOffsets>;
 
-/** In one queue of a POP group: the messages of `version` are popped up to `offset`. */
+/** For one queue of a POP group: the messages for `version` have been popped up to `offset`. */
 export const versionAhead = body({
   messages: text,
   version: oneOf(CONSUMER_VERSIONS),
@@ -41,12 +41,12 @@ const canaryTopicState = body({
   topic: text,
   /**
    * - `running`: a canary reads the topic.
-   * - `waiting`: no canary reads it, and its messages wait until the timeout.
+   * - `waiting`: no canary reads the topic, and the canary's messages wait until the timeout.
    * - `handedBack`: the timeout has passed, and the stable consumers get all messages.
-   * - `ending`: the group has no canary any more, and its consumers catch up on what was left.
+   * - `ending`: the canary was removed, and the group's consumers catch up on the remaining messages.
    */
   phase: oneOf(['running', 'waiting', 'handedBack', 'ending']),
-  /** The offsets before which the messages of each version are consumed or popped. */
+  /** For each queue, the offsets up to which the two versions have consumed or popped. */
   queues: listOf(body({ queueId: int, maxOffset: whole, stable: whole, canary: whole })),
 });
 export type CanaryTopicState = BodyOf<typeof canaryTopicState>;
@@ -54,9 +54,9 @@ export type CanaryTopicState = BodyOf<typeof canaryTopicState>;
 /** The answer to GET_CANARY_STATE. */
 export const canaryState = body({
   rule: maybe(body({ messages: text, consumers: text, timeoutSeconds: whole })),
-  /** The registered consumers. Without a rule there are none. */
+  /** The registered consumers. Empty if the group has no canary rule. */
   members: listOf(body({ clientId: text, version: oneOf(CONSUMER_VERSIONS) })),
-  /** The messages that the consumers of each version have got from this master under this rule. */
+  /** Number of messages that this master has delivered to each version under the current rule. */
   delivered: body({ stable: whole, canary: whole }),
   topics: listOf(canaryTopicState),
 });

@@ -32,7 +32,7 @@ export const consumerData = body({
 });
 export type ConsumerData = BodyOf<typeof consumerData>;
 
-/** With a fingerprint and `withoutSub`, the subscriptions of the last full heartbeat apply. */
+/** If a fingerprint and `withoutSub` are set, the subscriptions of the last full heartbeat apply. */
 export const heartbeatData = body({
   clientID: identifier,
   consumerDataSet: listOf(consumerData),
@@ -42,7 +42,7 @@ export const heartbeatData = body({
 });
 export type HeartbeatData = BodyOf<typeof heartbeatData>;
 
-/** Also the body of a request to unlock. */
+/** The body of requests that lock or unlock queues. */
 export const lockRequest = body({
   clientId: identifier,
   consumerGroup: identifier,
@@ -73,7 +73,7 @@ export type AssignmentRequest = BodyOf<typeof assignmentRequest>;
 
 export const requestModes = oneOf(['PULL', 'POP']);
 
-/** Without a list, the client keeps its queues. An empty list takes all queues away. */
+/** If the list is absent, the client keeps its queues. An empty list takes all queues away. */
 export const assignmentAnswer = body({
   messageQueueAssignments: maybe(listOf(body({ messageQueue, mode: requestModes }))),
 });
@@ -164,7 +164,7 @@ const processQueue = body({
   tryUnlockTimes: whole,
 });
 
-/** Tools need the keys to be objects: encode as `legacy`. */
+/** Encode this body as `legacy`, because tools expect objects as table keys. */
 export const consumerRunningInfo = body({
   jstack: maybe(text),
   mqPopTable: beanTableOf(

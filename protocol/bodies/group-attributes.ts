@@ -45,7 +45,7 @@ interface Values {
   'lite.sub.reset.offset.unsubscribe': boolean;
   'lite.sub.client.quota': number;
   'lite.sub.client.max.event.cnt': number;
-  /** As in RocketMQ, any value switches it on, also `false`. */
+  /** As in RocketMQ, any value turns this attribute on, even `false`. */
   'lite.sub.wildcard': boolean;
   /** An SQL92 expression that selects the messages for the canary. */
   'canary.messages': string | undefined;
@@ -84,7 +84,7 @@ export const GROUP_ATTRIBUTES: { readonly [Name in keyof Values]: GroupAttribute
   'canary.timeout.seconds': whole(1, 86_400, 30),
 };
 
-/** The attribute's value; its fallback if the group does not exist or has no valid one. */
+/** Returns the attribute's value, or its default if the group or a valid value is missing. */
 export function groupAttribute<Name extends keyof Values>(
   group: Pick<SubscriptionGroupConfig, 'attributes'> | undefined,
   name: Name,

@@ -29,7 +29,7 @@ const retryPolicy = body({
   type: oneOf(['CUSTOMIZED', 'EXPONENTIAL']),
 });
 
-/** Missing members have Java's defaults: a group with only a name is an ordinary one. */
+/** Missing fields get Java's defaults, so a name alone describes an ordinary group. */
 export const subscriptionGroupConfig = body({
   attributes: tableOf(text),
   brokerId: whole,
@@ -53,7 +53,7 @@ export type SubscriptionGroupConfig = BodyOf<typeof subscriptionGroupConfig>;
 
 export const subscriptionGroupTable = body({
   dataVersion,
-  /** Bits of what is forbidden, by group and topic. */
+  /** Bit masks of the forbidden operations, by group and topic. */
   forbiddenTable: tableOf(tableOf(whole)),
   subscriptionGroupTable: tableOf(subscriptionGroupConfig),
 });

@@ -21,7 +21,7 @@ import { topicConfigAndQueueMapping } from './topics.ts';
 
 const groupSettings = body({
   config: maybe(subscriptionGroupConfig),
-  /** Bits of what is forbidden, by topic. */
+  /** Bit masks of the forbidden operations, by topic. */
   forbidden: maybe(tableOf(whole)),
 });
 export type GroupSettings = BodyOf<typeof groupSettings>;
@@ -29,7 +29,7 @@ export type GroupSettings = BodyOf<typeof groupSettings>;
 /** The offsets of a group in a topic, by queue id. */
 const groupOffsets = body({
   committed: numberTableOf(whole),
-  /** Set by an operator, and not yet told to the group. */
+  /** Offsets that an operator has reset, and that the group has not been told yet. */
   resets: maybe(numberTableOf(whole)),
   versions: maybe(canaryOffsets),
 });
@@ -43,17 +43,17 @@ const removalsEntry = body({
   /** The log before this offset may be removed, once the record at the log offset `at` is confirmed. */
   logStart: whole,
   at: whole,
-  /** The master's time. `gaps` are the earlier periods that do not count as age. */
+  /** The master's time. `gaps` are earlier periods that do not count towards the age of messages. */
   nowMs: whole,
   gaps: listOf(body({ fromMs: whole, toMs: whole })),
 });
 export type RemovalsEntry = BodyOf<typeof removalsEntry>;
 
-/** A file of the log in a bucket. `broker/tier/` has the format of its objects. */
+/** A log file that is stored in a bucket. See `broker/tier/` for the format of its objects. */
 const tieredFile = body({
   start: whole,
   end: whole,
-  /** Precedes the number in the name of each pack. */
+  /** The prefix of the name of each pack. The pack's number follows. */
   folder: text,
   keyId: text,
   packPages: whole,
@@ -62,15 +62,15 @@ const tieredFile = body({
   indexSlots: whole,
   tableAt: whole,
   tablePages: whole,
-  /** The earliest and the latest store time of its messages. */
+  /** The earliest and the latest store time of the file's messages. */
   firstMs: whole,
   lastMs: whole,
   uploadedMs: whole,
-  /** No reader needs these packs. They stay in the bucket while a backup is older. */
+  /** Packs that no reader needs. They stay in the bucket as long as an older backup exists. */
   unused: listOf(body({ first: whole, end: whole, sinceMs: whole })),
-  /** All its objects have been removed. */
+  /** All objects of this file have been removed from the bucket. */
   isEmpty: maybe(bool),
-  /** The bucket lacks a part of the file. Brokers keep their copy until it is uploaded again. */
+  /** The bucket lacks a part of the file. Brokers keep the file until it is uploaded again. */
   isIncomplete: maybe(bool),
 });
 export type TieredFile = BodyOf<typeof tieredFile>;
@@ -83,11 +83,11 @@ function entriesOf<T>(value: Shape<T>) {
   return maybe(listOf(body({ key: text, value: maybe(value) })));
 }
 
-/** The members are applied in this order. A reader ignores tables that it does not know. */
+/** The fields are applied in this order. A reader ignores tables that it does not know. */
 export const journalRecord = body({
-  /** The records from here to the one with `endsSnapshot` name every key that exists. */
+  /** Begins a snapshot: the records from here to `endsSnapshot` contain every existing key. */
   beginsSnapshot: maybe(bool),
-  /** Begins a repair snapshot, which has no queues and ends at `endsSpare`. Its messages have the flag 1. */
+  /** Begins a repair snapshot, which omits queues and ends at `endsSpare`. Its records have flag 1. */
   beginsSpare: maybe(bool),
   /** These topics were deleted with their messages and offsets. */
   deletedTopics: maybe(listOf(text)),
@@ -107,11 +107,11 @@ export const journalRecord = body({
   /** The client that has locked a queue. */
   locks: entriesOf(text),
   tenants: entriesOf(tenantEntry),
-  /** The version of the deletion. */
+  /** The version at which each user was deleted. */
   deletedUsers: entriesOf(whole),
   users: entriesOf(storedUser),
   brokerGroups: entriesOf(knownGroup),
-  /** By the start of the file. */
+  /** The key is the log offset at which the file starts. */
   tier: entriesOf(tieredFile),
   removals: entriesOf(removalsEntry),
   /** Only in snapshots: the next offset of each queue that has had messages, by topic. */

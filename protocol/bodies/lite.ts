@@ -1,4 +1,4 @@
-/** Subscriptions to lite topics, what tools learn about them, and the offsets of light queues. */
+/** Subscriptions to lite topics, reports on lite topics for tools, and the offsets of light queues. */
 import {
   type BodyOf,
   body,
@@ -19,7 +19,7 @@ export const LITE_ACTIONS = [
   'COMPLETE_REMOVE',
 ] as const;
 
-/** With `POLICY`, the value 0 keeps the offset, 1 is the beginning and 2 the end. */
+/** For the type `POLICY`, 0 keeps the offset, 1 means the start of the queue and 2 the end. */
 const offsetOption = body({
   type: oneOf(['POLICY', 'OFFSET', 'TAIL_N', 'TIMESTAMP']),
   value: whole,
@@ -43,7 +43,7 @@ export const brokerLiteInfo = body({
   cqTableSize: whole,
   currentLmqNum: whole,
   eventMapSize: whole,
-  /** The groups of each parent topic. */
+  /** The consumer groups of each parent topic. */
   groupMeta: tableOf(listOf(text)),
   liteSubscriptionCount: whole,
   maxLmqNum: whole,
@@ -81,7 +81,7 @@ export const liteClientInfo = body({
   lastConsumeTime: whole,
   /** -1 for an unknown client. */
   liteTopicCount: whole,
-  /** The names of their queues. */
+  /** The queue names of the lite topics. */
   liteTopicSet: maybe(listOf(text)),
   parentTopic: text,
 });
@@ -109,25 +109,31 @@ export const liteGroupInfo = body({
 });
 export type LiteGroupInfo = BodyOf<typeof liteGroupInfo>;
 
-/** The lite topics of one parent together, or all other light queues. */
+/** The total backlog of the lite topics of one parent topic, or of all other light queues. */
 const lightBacklogRow = body({
-  /** The parent, or `%LMQ%`. */
+  /** The parent topic, or `%LMQ%` for the other light queues. */
   topic: text,
-  /** The messages that these queues have ever had. */
+  /** Number of messages that these queues have ever received. */
   received: whole,
-  /** Unread messages by group; with very many groups, the rest is under `*`. */
+  /** Unread messages by group. If there are very many groups, the rest are summed under `*`. */
   unread: tableOf(whole),
-  /** The messages of queues that no group reads. */
+  /** Number of messages in queues that no group reads. */
   unclaimed: whole,
-  /** By name; absent if there are too many. `messages` may count expired messages, unless all expired. */
+  /**
+   * The queues by name; absent if there are too many. `messages` may include expired messages, unless
+   * all messages of the queue have expired.
+   */
   queues: maybe(tableOf(body({ messages: whole, readers: listOf(text) }))),
 });
 export type LightBacklog = BodyOf<typeof lightBacklogRow>;
 
-/** Only in Gantry. With very many unread queues, counts may include expired messages. */
+/** Only in Gantry. If very many queues are unread, the counts may include expired messages. */
 export const lightBacklogs = body({ backlogs: listOf(lightBacklogRow) });
 
-/** `lmqConsumerOffset.json`. With `enableLmq`, RocketMQ keeps all offsets there, by `topic@group`. */
+/**
+ * `lmqConsumerOffset.json`. If `enableLmq` is on, RocketMQ keeps all offsets in this file, by
+ * `topic@group`.
+ */
 export const lightOffsetsFile = body({
   /** Only in Gantry's file. RocketMQ drops this member when it saves the file. */
   isExported: maybe(bool),

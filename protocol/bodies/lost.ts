@@ -1,7 +1,7 @@
 /** Only in Gantry: the messages that a site has dropped to follow the log of the other site (ADR 67). */
 import { type BodyOf, body, bool, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
 
-/** The outcomes of resending a message. With `stays`, a person must deal with the message. */
+/** The outcomes of resending a message. If `stays` is true, a person must handle the message. */
 export const RESEND_OUTCOMES = {
   sent: { stays: false, text: 'sent' },
   present: { stays: false, text: 'at the primary already' },
@@ -18,10 +18,10 @@ const tailSummary = body({
   messages: whole,
   firstMs: whole,
   lastMs: whole,
-  /** The numbers of records by kind. */
+  /** Number of records, by kind. */
   resent: tableOf(whole),
   notResent: tableOf(whole),
-  /** The first changes of topics, users and the like, such as `topic orders`. */
+  /** The first few metadata changes (topics, users and so on), such as `topic orders`. */
   changes: listOf(text),
   hasRecalls: bool,
   damagedBytes: whole,
@@ -29,11 +29,11 @@ const tailSummary = body({
 export type TailSummary = BodyOf<typeof tailSummary>;
 
 const lostTail = body({
-  /** The epoch of the tail's last record. */
+  /** The epoch of the last record in the dropped part of the log. */
   epoch: whole,
   from: whole,
   end: whole,
-  /** Absent while the broker is still reading the tail. */
+  /** Absent while the broker is still reading the dropped part of the log. */
   summary: maybe(tailSummary),
 });
 export type LostTail = BodyOf<typeof lostTail>;
@@ -51,6 +51,6 @@ const lostMessage = body({
 export type LostMessage = BodyOf<typeof lostMessage>;
 export const lostMessages = body({ messages: listOf(lostMessage) });
 
-/** The number of messages with each outcome, and for each topic why some messages stay. */
+/** The number of messages by outcome, and, by topic, why some messages could not be resent. */
 export const resendResult = body({ counts: tableOf(whole), problems: tableOf(text) });
 export type ResendResult = BodyOf<typeof resendResult>;

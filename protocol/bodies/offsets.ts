@@ -1,4 +1,4 @@
-/** The progress of groups: offsets, statistics about them, acknowledgements. */
+/** The progress of consumer groups: offsets, offset statistics and acknowledgements. */
 import {
   type BodyOf,
   beanTableOf,
@@ -15,7 +15,7 @@ import {
 import { canaryOffsets } from './canary.ts';
 import { dataVersion, messageQueue, subscriptionData } from './shared-types.ts';
 
-/** Clients need the keys to be objects: encode as `legacy`. */
+/** Encode this body as `legacy`, because clients expect objects as table keys. */
 export const resetOffsets = body({ offsetTable: beanTableOf(messageQueue, whole) });
 export type ResetOffsets = BodyOf<typeof resetOffsets>;
 
@@ -25,14 +25,14 @@ export const resetOffsetsForCpp = body({
 });
 export type ResetOffsetsForCpp = BodyOf<typeof resetOffsetsForCpp>;
 
-/** A client sets `messageQueueTable`, a broker `consumerTable`. Encode as `legacy`. */
+/** A client sets `messageQueueTable`, and a broker sets `consumerTable`. Encode as `legacy`. */
 export const consumerStatus = body({
   consumerTable: maybe(tableOf(beanTableOf(messageQueue, whole))),
   messageQueueTable: maybe(beanTableOf(messageQueue, whole)),
 });
 export type ConsumerStatus = BodyOf<typeof consumerStatus>;
 
-/** Tools need the keys to be objects: encode as `legacy`. */
+/** Encode this body as `legacy`, because tools expect objects as table keys. */
 export const consumeStats = body({
   consumeTps: real,
   offsetTable: beanTableOf(
@@ -55,16 +55,16 @@ export const consumeStatsList = body({
 });
 export type ConsumeStatsList = BodyOf<typeof consumeStatsList>;
 
-/** Only in Gantry: whether consumers may have offsets from a lost end of the log. */
+/** Only in Gantry: tracks whether consumers may have offsets of messages that the log has lost. */
 export const lossEntry = body({
-  /** The generation of the last master. It rises with each change of sites. */
+  /** The generation of the last master. It grows each time the primary site changes. */
   generation: whole,
-  /** Until `untilMs`, the offsets of messages from the log offset `logEnd` on are checked. */
+  /** Until `untilMs`, the broker checks consumer offsets that point to log offset `logEnd` or later. */
   watch: maybe(body({ isPromotion: bool, logEnd: whole, untilMs: whole })),
 });
 export type LossEntry = BodyOf<typeof lossEntry>;
 
-/** Only in Gantry: the last pull of a consumer that commits nothing, when the log ended at `at`. */
+/** Only in Gantry: the last pull of a consumer that never commits. `at` is the log's end then. */
 export const positionEntry = body({
   at: whole,
   next: whole,
@@ -76,15 +76,15 @@ export type PositionEntry = BodyOf<typeof positionEntry>;
 export const consumerOffsetTable = body({
   dataVersion,
   groupTopicMap: maybe(tableOf(listOf(text))),
-  /** Only in Gantry's file: `gantry-users.json` exists. */
+  /** Only in Gantry's file: true if `gantry-users.json` exists. */
   hasUsers: maybe(bool),
-  /** Only in Gantry's file: `gantry-tier.json` exists. */
+  /** Only in Gantry's file: true if `gantry-tier.json` exists. */
   hasTier: maybe(bool),
-  /** Only in Gantry's file: the saved tables include the metadata journal before this offset. */
+  /** Only in Gantry's file: the saved tables include all journal records before this offset. */
   journalOffset: maybe(whole),
   loss: maybe(lossEntry),
   offsetTable: tableOf(numberTableOf(whole)),
-  /** Only in Gantry's file: the offsets that an operator has set, until their group is told. */
+  /** Only in Gantry's file: offsets that an operator has reset, kept until the group is told. */
   pendingResets: maybe(tableOf(numberTableOf(whole))),
   positions: maybe(tableOf(positionEntry)),
   /** Only in Gantry's file: the groups with a canary. */

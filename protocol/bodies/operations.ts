@@ -22,7 +22,7 @@ export const brokerStats = body({
 });
 export type BrokerStats = BodyOf<typeof brokerStats>;
 
-/** The state of replication. A slave sets the first part, a master the second. */
+/** The state of replication. A slave sets the client part, and a master sets the connections. */
 export const haRuntimeInfo = body({
   haClientRuntimeInfo: maybe(
     body({
@@ -68,7 +68,7 @@ export const forcedElection = body({
   masterEpoch: whole,
   /** The broker that becomes the master. */
   brokerId: whole,
-  /** All brokers of the group. A broker that is down has the numbers that it last reported. */
+  /** All brokers of the group. For a broker that is down, the values are from its last report. */
   replicas: listOf(
     body({
       address: text,
@@ -78,7 +78,7 @@ export const forcedElection = body({
       epoch: maybe(whole),
       isAlive: bool,
       maxOffset: maybe(whole),
-      /** Whether the controllers count on this broker to have every confirmed record. */
+      /** Whether the controllers assume that this broker has every confirmed record. */
       wasComplete: bool,
     }),
   ),
@@ -115,7 +115,7 @@ export type BrokerReplicas = BodyOf<typeof brokerReplicas>;
 /** The body of CONTROLLER_GET_SYNC_STATE_DATA. */
 export const brokerNames = codec(listOf(text));
 
-/** How much old data groups may read every few seconds, and what they have read. */
+/** Limits on how much old data groups may read every few seconds, and how much they have read. */
 export const coldReadInfo = body({
   cgColdReadThreshold: whole,
   configTable: tableOf(whole),

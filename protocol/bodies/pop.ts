@@ -14,7 +14,7 @@ import {
 } from '../codecs/body.ts';
 import { versionAhead } from './canary.ts';
 
-/** `b` of `batchAck`: Base64 of a little-endian bit set, in which bit 0 stands for `startOffset`. */
+/** Encodes the field `b` of `batchAck`: a little-endian bit set in Base64. Bit 0 is `startOffset`. */
 export function encodeAckBits(startOffset: number, offsets: readonly number[]): string {
   const bits = Buffer.alloc(((Math.max(startOffset, ...offsets) - startOffset) >> 3) + 1);
   for (const offset of offsets) {
@@ -24,7 +24,7 @@ export function encodeAckBits(startOffset: number, offsets: readonly number[]): 
   return bits.toString('base64');
 }
 
-/** Returns a test for whether the bit set contains an offset. */
+/** Returns a function that tells whether the bit set contains an offset. */
 export function decodeAckBits(startOffset: number, encoded: string): (offset: number) => boolean {
   const bits = Buffer.from(encoded, 'base64');
   return (offset) => {
@@ -47,10 +47,10 @@ export const orderInfo = body({
   o: listOf(whole),
   /** By offset: how often the message was delivered before. */
   oc: maybe(numberTableOf(whole)),
-  /** By offset: when the message is visible again, if that was changed. */
+  /** By offset: when the message becomes visible again, if its invisible time was changed. */
   ot: maybe(numberTableOf(whole)),
   popTime: whole,
-  /** Only in Gantry: one bit for each message whose next delivery is no retry. */
+  /** Only in Gantry: one bit for each message whose next delivery does not count as a retry. */
   sp: maybe(whole),
 });
 export type OrderInfo = BodyOf<typeof orderInfo>;
@@ -61,14 +61,14 @@ export type OrderInfoTable = BodyOf<typeof orderInfoTable>;
 
 /** A message of the revive topic: a checkpoint (tag `ck`) or an acknowledgement (`ack`, `bAck`). */
 export const reviveNote = body({
-  /** In acknowledgements: one offset, or -1 and a list. */
+  /** In acknowledgements: `ao` is one offset, or `ao` is -1 and `aol` lists the offsets. */
   ao: maybe(whole),
   aol: maybe(listOf(whole)),
   /** In checkpoints: one bit for each acknowledged message. */
   bm: maybe(int),
   bn: maybe(text),
   c: text,
-  /** In checkpoints: the distance of each message from `so`; if absent, `n` messages in a row. */
+  /** In checkpoints: each message's distance from `so`. If absent, the `n` messages are consecutive. */
   d: maybe(listOf(whole)),
   it: maybe(whole),
   n: maybe(int),
@@ -88,18 +88,21 @@ const popJournalEntry = body({
   topic: text,
   group: text,
   queueId: int,
-  /** Where the next pop begins; -1: the committed offset. If absent, `lock` and `ahead` stay too. */
+  /**
+   * Where the next pop begins; -1 means the committed offset. If this field is absent, `next`, `lock`
+   * and `ahead` keep their values.
+   */
   next: maybe(whole),
   lock: maybe(orderInfo),
   ahead: maybe(versionAhead),
   checkpoints: listOf(listOf(whole)),
-  /** The indexes of the checkpoints whose next delivery is no retry. */
+  /** The indexes of the checkpoints whose next delivery does not count as a retry. */
   suspended: maybe(listOf(whole)),
 });
 export type PopJournalEntry = BodyOf<typeof popJournalEntry>;
 
 export const popJournalRecord = body({
-  /** The records from this queue offset on contain the whole state. */
+  /** The journal records from this queue offset on contain the whole POP state. */
   from: whole,
   /** The log must be kept from this offset on. */
   neededFrom: whole,
@@ -112,9 +115,9 @@ export type PopJournalRecord = BodyOf<typeof popJournalRecord>;
 /** The unacknowledged message with the lowest offset in a queue. */
 const oldestInFlight = body({
   queueOffset: whole,
-  /** Its deliveries so far, including the current one. */
+  /** Number of deliveries so far, including the current one. */
   attempts: whole,
-  /** When it was popped. Without order, a new invisible time counts as a pop. */
+  /** When the message was popped. For unordered pops, changing the invisible time counts as a pop. */
   popTimestamp: whole,
   visibleTimestamp: whole,
 });
@@ -130,7 +133,7 @@ const popQueueState = body({
   lagMs: whole,
   /** Whether the messages in flight were popped in order. */
   isOrdered: bool,
-  /** Whether an order lock keeps the group from popping now. */
+  /** Whether the queue is locked for ordered consumption, so that the group cannot pop now. */
   isLocked: bool,
 });
 export type PopQueueState = BodyOf<typeof popQueueState>;
@@ -138,9 +141,9 @@ export type PopQueueState = BodyOf<typeof popQueueState>;
 /** Only in Gantry: the answer to GET_POP_STATE. It has no queues if the group does not pop. */
 export const popGroupState = body({
   queues: listOf(popQueueState),
-  /** Messages that the group has received in the last minute, up to this moment. */
+  /** Number of messages that the group has received in the last 60 seconds. */
   recentDeliveries: whole,
-  /** Only if the request names a message. The answer then has no queues. */
+  /** Set only if the request asks about one message. The answer then has no queues. */
   stage: maybe(oneOf(['waiting', 'inFlight', 'passed'])),
 });
 export type PopGroupState = BodyOf<typeof popGroupState>;

@@ -33,9 +33,9 @@ export type Registration = BodyOf<typeof registration>;
 const filterServers = codec(listOf(text));
 const attributes = codec(tableOf(text));
 
-/** Larger than any table of topics. A body that inflates to more is an attack. */
+/** More than any table of topics needs. A body that inflates to a larger size is an attack. */
 const INFLATED_BYTES_MAX = 64 * 1024 * 1024;
-/** From this version of the sender on, queue mappings follow. */
+/** Senders of this version or later append the queue mappings. */
 const MAPPINGS_VERSION = 413;
 const ZLIB_FIRST_BYTE = 0x78;
 
@@ -78,7 +78,7 @@ function inflate(bytes: Buffer): Buffer {
   }
 }
 
-/** Reads parts that begin with their length. */
+/** Reads length-prefixed parts. */
 class PartReader {
   readonly #bytes: Buffer;
   #position = 0;
@@ -95,7 +95,7 @@ class PartReader {
     return this.#bytes.subarray(start, this.#position);
   }
 
-  /** Decodes each part at once, so that a long list ends at its first wrong part. */
+  /** Decodes each part as soon as it is read, so that a long list fails at its first invalid part. */
   list<T>(decode: (part: Buffer) => T): T[] {
     const count = this.#int();
     // Every part has at least its own length field, so a larger count must be wrong.

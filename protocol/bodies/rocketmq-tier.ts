@@ -1,4 +1,4 @@
-/** What Gantry reads of `tieredStoreMetadata.json`, the list of the files in RocketMQ's tiered store. */
+/** The fields that Gantry reads from `tieredStoreMetadata.json`, RocketMQ's list of tiered files. */
 import { body, numberTableOf, tableOf, whole } from '../codecs/body.ts';
 
 /** By `BROKER/TOPIC/QUEUE`, then by the position of the segment's first byte. */
@@ -7,6 +7,6 @@ const segmentTable = tableOf(numberTableOf(body({ size: whole })));
 export const rocketmqTierTable = body({
   commitLogFileSegmentTable: segmentTable,
   consumeQueueFileSegmentTable: segmentTable,
-  /** `reserveTime` has the hours of the attribute `reserve.time`, or -1. */
+  /** `reserveTime` is the value of the attribute `reserve.time` in hours, or -1. */
   topicMetadataTable: tableOf(body({ reserveTime: whole })),
 });

@@ -1,4 +1,4 @@
-/** Routes of topics: the answers of name servers. */
+/** The routes of topics, as name servers return them. */
 import {
   type BodyOf,
   body,
@@ -66,7 +66,7 @@ export const topicQueueMappingDetail = body({
 export type TopicQueueMappingDetail = BodyOf<typeof topicQueueMappingDetail>;
 export type LogicQueueMappingItem = BodyOf<typeof logicQueueMappingItem>;
 
-/** Encode as `strict` for clients from version 401 on or on request, as `legacy` for others. */
+/** Encode as `strict` if the client asks for it or has version 401 or later, otherwise as `legacy`. */
 export const topicRouteData = body({
   brokerDatas: listOf(brokerData),
   filterServerTable: tableOf(listOf(text)),
@@ -106,12 +106,12 @@ export const STANDARD_JSON_VERSION = 401;
 export const clusterInfo = body({
   brokerAddrTable: tableOf(brokerData),
   clusterAddrTable: tableOf(listOf(text)),
-  /** Only in Gantry: the groups whose routes lead to the other site, with their address there. */
+  /** Only in Gantry: the broker groups that the other site serves, with their addresses at that site. */
   primaryAddrTable: maybe(tableOf(text)),
 });
 export type ClusterInfo = BodyOf<typeof clusterInfo>;
 
-/** The addresses of each group by id, at the site that serves it. */
+/** For each broker group, the addresses of its brokers by id, at the site that serves the group. */
 export function servingBrokers({ brokerAddrTable, primaryAddrTable }: ClusterInfo) {
   const groups = new Map(Array.from(brokerAddrTable, ([name, it]) => [name, it.brokerAddrs]));
   for (const [name, address] of primaryAddrTable ?? []) groups.set(name, new Map([[0, address]]));

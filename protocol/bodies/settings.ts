@@ -1,4 +1,4 @@
-/** The settings of a server. They are read and written in two different forms. */
+/** The settings of a server. Reading and changing them use two different text formats. */
 
 /** Answers have one setting per line, as `key=value` without escapes. */
 export const settingLines = {
@@ -13,7 +13,7 @@ export const settingLines = {
   },
 };
 
-/** Changes have Java's properties syntax, in which a backslash escapes. */
+/** Changes use the syntax of Java properties files, with backslash escapes. */
 export const settingChanges = {
   encode(changes: Readonly<Record<string, string>>): Buffer {
     const lines = Object.entries(changes).map(([key, value]) => {

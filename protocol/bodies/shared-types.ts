@@ -14,8 +14,8 @@ import {
 } from '../codecs/body.ts';
 
 /**
- * The version of a table. Two versions are equal if all three members are equal. The newer one is
- * found by state version, then counter, then time.
+ * The version of a table. Two versions are equal if all three fields are equal. To find the newer
+ * version, compare `stateVersion`, then `counter`, then `timestamp`.
  */
 export const dataVersion = body({ counter: int64, stateVersion: int64, timestamp: int64 });
 export type DataVersion = BodyOf<typeof dataVersion>;
@@ -55,7 +55,7 @@ export function isSameVersion(a: DataVersion, b: DataVersion): boolean {
   );
 }
 
-/** The form of a version in a request for a page. */
+/** Formats a version for a request that reads one page of a table. */
 export function versionText(version: DataVersion): string {
   return dataVersion.encode(version).toString();
 }

@@ -1,4 +1,4 @@
-/** The state and the lag of a site for metrics and findings, from the status of its elected broker. */
+/** Derives a site's state and lag, for metrics and findings, from the status of its elected broker. */
 import type { SiteStatus } from './site.ts';
 
 /** `waiting`: as far as this site knows, neither site takes messages. `conflict`: both sites do. */
@@ -10,7 +10,7 @@ export function siteStateOf({ own, peer, peerAddress }: SiteStatus): SiteState {
   return own.isPrimary || isOtherServing === false ? 'waiting' : 'standby';
 }
 
-/** The age of the standby's copy. It uses the primary's clock if the primary answers. */
+/** How far the standby's copy is behind. Uses the primary's clock if the primary is reachable. */
 export function findStandbyLagMs({ own, peer, peerAddress }: SiteStatus): number | undefined {
   const untilMs = (own.isPrimary ? peer : own)?.completeUntilMs;
   const { nowMs } = own.isPrimary || peerAddress === undefined ? own : (peer ?? own);

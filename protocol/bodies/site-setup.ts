@@ -2,7 +2,7 @@
 import { type BodyOf, body, listOf, maybe, tableOf, text } from '../codecs/body.ts';
 
 export const siteSetup = body({
-  /** All broker groups of the site. `servedGroups` are the groups that have a master there. */
+  /** All broker groups of the site. `servedGroups` are the groups that have a master at this site. */
   groups: listOf(text),
   servedGroups: listOf(text),
   /** The id of the key that encrypts new passwords. */
@@ -17,7 +17,7 @@ export type SiteSetup = BodyOf<typeof siteSetup>;
 export const knownSite = body({ address: text, groups: listOf(text), servedGroups: listOf(text) });
 export type KnownSite = BodyOf<typeof knownSite>;
 
-/** As in `REGISTER_BROKER`. A broker with `primaryAddr` registers the topics, as a master does. */
+/** Fields of `REGISTER_BROKER`. A broker that sets `primaryAddr` registers topics like a master. */
 export type SiteFields = Partial<
   Record<'otherSiteAddr' | 'otherSiteGroups' | 'primaryAddr', string | undefined>
 > & { readonly isPrimaryGuessed?: true | undefined };
@@ -26,7 +26,10 @@ interface Described {
   readonly setup?: SiteSetup | undefined;
 }
 
-/** Differences that clients may notice after a change of sites. They fail a drill, not a switchover. */
+/**
+ * Differences between the sites that clients may notice after a switchover. They make a drill fail, but
+ * do not block a switchover.
+ */
 export function findSiteDifferences(primary?: Described, standby?: Described): string[] {
   const [from, to] = [primary?.setup, standby?.setup];
   if (from === undefined || to === undefined) return [];
@@ -34,7 +37,7 @@ export function findSiteDifferences(primary?: Described, standby?: Described): s
     const other = to.settings.get(name) ?? value;
     return other === value ? [] : `${name} is ${other} at the standby, and ${value} at the primary`;
   });
-  // An upgrade begins at the standby.
+  // The standby may run a newer version, because it is upgraded first.
   if (to.version.localeCompare(from.version, 'en', { numeric: true }) >= 0) return settings;
   return [...settings, `the standby runs version ${to.version}, and the primary ${from.version}`];
 }

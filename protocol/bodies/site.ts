@@ -6,7 +6,7 @@ import { siteSetup } from './site-setup.ts';
 /** Epochs have 31 bits, so a group can change sites 2,146 times. */
 const EPOCHS_A_GENERATION = 1_000_000;
 const GENERATION_MAX = 2146;
-/** A standby with at most this lag is current. In a switchover, sends stop while it copies the rest. */
+/** A standby within this lag counts as up to date. A switchover stops sends until it has caught up. */
 export const BEHIND_MS_MAX = 5000;
 
 /** All epochs of one generation belong to one site. The epoch -1 gives -1. */
@@ -18,23 +18,23 @@ export const siteReport = body({
   clusterName: text,
   brokerName: text,
   siteName: text,
-  /** Whether the controllers have elected this broker. Only an elected broker speaks for its site. */
+  /** Whether the controllers have elected this broker. Only an elected broker represents its site. */
   isElected: bool,
   /** The epoch of the last election at this site. */
   epoch: whole,
-  /** The epoch of the last byte of its log, or -1; and the end of that log. */
+  /** The epoch of the last byte in the broker's log, or -1. `logEnd` is the end of that log. */
   logEpoch: whole,
   logEnd: whole,
-  /** Whether its site has begun to write in its present generation. */
+  /** Whether the broker's site has begun to write in its current generation. */
   isPrimary: bool,
   /** Whether this broker takes messages now. */
   isServing: bool,
-  /** Whether enough brokers of its site have the whole log. */
+  /** Whether enough brokers of this site have the whole log. */
   isConfirmed: bool,
   nowMs: whole,
-  /** At a standby: the site has every message that was acknowledged before this time. */
+  /** Set by a standby: the site has every message that was acknowledged before this time. */
   completeUntilMs: maybe(whole),
-  /** At an idle primary: every message acknowledged before this time lies before `logEnd`. */
+  /** Set by an idle primary: every message acknowledged before this time lies before `logEnd`. */
   idleAtMs: maybe(whole),
   /** Why this site is not ready for a switchover. */
   obstacles: listOf(text),
@@ -48,26 +48,26 @@ export type MissedLog = BodyOf<typeof missedLog>;
 
 export const siteStatus = body({
   own: siteReport,
-  /** The last report of the other site, if this process has had one. */
+  /** The last report from the other site, if this process has received one. */
   peer: maybe(siteReport),
-  /** Where the other site answers now; absent if it does not. */
+  /** The address at which the other site answers. Absent if that site is unreachable. */
   peerAddress: maybe(text),
   /** Why the group neither serves nor copies, or what is wrong between the sites. */
   problem: maybe(text),
   missed: maybe(missedLog),
   /** The broker groups that the other site had when it last answered. */
   peerGroups: listOf(text),
-  /** The number of messages kept here that the other site lacked when that site was promoted. */
+  /** Number of messages kept at this site that the other site lacked when it was promoted. */
   lostMessages: maybe(whole),
 });
 export type SiteStatus = BodyOf<typeof siteStatus>;
 
-/** Why `from` cannot let `to` take over now. */
+/** Returns the reasons why the site `from` cannot hand the primary role to the site `to` now. */
 export function findSwitchObstacles(from: SiteReport, to: SiteReport): string[] {
   const generation = generationOf(from.epoch);
   if (generationOf(to.epoch) !== generation + 1) return ['the sites are not primary and standby'];
   if (generation + 2 > GENERATION_MAX) return [`the group has changed sites ${generation} times`];
-  // To cancel a switchover, the site that was to take over gives the role back.
+  // Nothing blocks cancelling a switchover: the site that was to take over gives the role back.
   if (!from.isPrimary) return [];
   const behindMs = Math.min(from.nowMs, to.nowMs) - (to.completeUntilMs ?? from.nowMs);
   const isBehind = behindMs > BEHIND_MS_MAX && to.logEnd < from.logEnd;

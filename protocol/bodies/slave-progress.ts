@@ -1,4 +1,4 @@
-/** Only in Gantry: what a slave has done without its master. It is sent to the master, and is a file. */
+/** Only in Gantry: a slave's progress while its master was down. Saved, and sent to the master. */
 import { type BodyOf, body, listOf, maybe, text, whole } from '../codecs/body.ts';
 
 const slaveCommit = body({
@@ -13,13 +13,13 @@ const slaveCommit = body({
 });
 export type SlaveCommit = BodyOf<typeof slaveCommit>;
 
-/** The waiting messages that the slave has passed on to other broker groups. */
+/** The delayed and half messages that the slave has passed on to other broker groups. */
 const escapedMessages = body({
   /** The queue offsets from `from` up to `end`, for each delay level. */
   delayed: listOf(body({ level: whole, from: whole, end: whole })),
   /** Messages from `logStart` up to `logEnd` that were due after `fromMs` and until `untilMs`. */
   timed: maybe(body({ fromMs: whole, untilMs: whole, logStart: whole, logEnd: whole })),
-  /** Log offsets of messages in those ranges that no other group has taken. */
+  /** Log offsets of the messages in `delayed` and `timed` that no other broker group has accepted. */
   held: listOf(whole),
   /** Log offsets of half messages. */
   halves: listOf(whole),

@@ -1,11 +1,11 @@
-/** Only in Gantry: what tools read to see a whole cluster at once. */
+/** Only in Gantry: summaries from which tools build an overview of a whole cluster. */
 
 import { type BodyOf, body, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
 import { Failure } from '../failures/failures.ts';
 
 /**
- * Rates cover the last minute. Unread queues are write queues that are not read queues. Later versions
- * may append items.
+ * Rates cover the last minute. "Unread queues" are queues that can be written but not read. Later
+ * versions may append items.
  */
 export type TopicSummaryEntry = readonly [
   topic: string,
@@ -15,7 +15,7 @@ export type TopicSummaryEntry = readonly [
   inPerSecond: number,
   outPerSecond: number,
   unreadQueues: number,
-  /** Empty or absent, unless the topic is compacted, or has a retention of its own. */
+  /** Empty or absent, unless the topic is compacted or has its own retention time. */
   cleanup?: { readonly isCompacted?: boolean; readonly retentionHours?: number },
   /** Only for a retry topic: the groups that the topic belongs to. */
   owners?: readonly string[],
@@ -38,7 +38,7 @@ export interface SummaryPage {
   readonly groups: readonly GroupSummaryEntry[];
 }
 
-/** Uses the native parser, which is several times faster than the codecs. */
+/** Uses `JSON.parse`, which is several times faster than the codecs. */
 export function decodeSummaryPage(bytes: Buffer): SummaryPage {
   let page: Partial<Record<keyof SummaryPage, unknown>> | null;
   try {
@@ -91,7 +91,7 @@ export const electionHistory = body({
   groups: tableOf(
     body({
       cluster: text,
-      /** The oldest comes first. */
+      /** Oldest first. */
       events: listOf(groupEvent),
     }),
   ),

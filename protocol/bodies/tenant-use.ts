@@ -1,8 +1,8 @@
-/** What tenants use of their limits (ADR 62). */
+/** How much of their limits tenants use (ADR 62). */
 import { type BodyOf, body, bool, codec, maybe, tableOf, text, whole } from '../codecs/body.ts';
 import { TENANT_LIMITS, type TenantLimit } from './tenants.ts';
 
-/** One broker's answer: by tenant, and by the names in `TENANT_LIMITS`. */
+/** The usage on one broker, by tenant and then by the names in `TENANT_LIMITS`. */
 export const tenantUse = codec(tableOf(tableOf(whole)));
 export type TenantUse = ReadonlyMap<string, ReadonlyMap<string, number>>;
 
@@ -15,12 +15,12 @@ const nameChanges = body({
 });
 export type NameChanges = BodyOf<typeof nameChanges>;
 
-/** What a broker tells the other brokers. Figures that are 0 are left out. */
+/** A broker's report of tenant usage to the other brokers. Figures that are 0 are left out. */
 export const useReport = body({
-  /** The rates that the broker wants. */
+  /** The rates that the broker asks for. */
   demand: tableOf(tableOf(whole)),
   names: maybe(nameChanges),
-  /** Positions are valid only for one process. */
+  /** Identifies the broker's process. `names.position` is valid only for that process. */
   process: text,
   use: tableOf(tableOf(whole)),
 });
@@ -28,7 +28,7 @@ export type UseReport = BodyOf<typeof useReport>;
 
 export const TENANT_LIMIT_NAMES = Object.keys(TENANT_LIMITS) as readonly TenantLimit[];
 
-/** The use of these limits is summed over the broker groups. For other limits the highest use counts. */
+/** For these limits, usage is summed over the broker groups. For the others, the maximum counts. */
 export const SUMMED_LIMITS: ReadonlySet<TenantLimit> = new Set([
   'liteTopics',
   'timers',
@@ -39,7 +39,7 @@ export const SUMMED_LIMITS: ReadonlySet<TenantLimit> = new Set([
   'receiveBytes',
 ]);
 
-/** The use of each tenant in the cluster, from the answer of each master. */
+/** Combines the answers of all masters into each tenant's usage in the whole cluster. */
 export function clusterUseOf(
   answers: readonly TenantUse[],
 ): Map<string, Record<TenantLimit, number>> {

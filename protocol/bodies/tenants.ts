@@ -21,18 +21,18 @@ export type TenantLimit = keyof typeof TENANT_LIMITS;
 
 export const DEFAULT_USERS_MAX = 100;
 
-/** Part of a disk format. */
+/** These settings are saved, so this is a disk format. */
 const tenantSettings = body({
-  /** By the names in `TENANT_LIMITS`. */
+  /** The keys are the names in `TENANT_LIMITS`. */
   limits: tableOf(whole),
   /** The prefixes of the names of the tenant's topics, groups and users. */
   prefixes: listOf(text),
-  /** Its share of a busy broker, relative to other tenants. */
+  /** The tenant's share of a busy broker, relative to other tenants. */
   weight: whole,
 });
 export type TenantSettings = BodyOf<typeof tenantSettings>;
 
-/** A missing member or limit keeps its value, and the limit 0 removes it. */
+/** A field or limit that is left out keeps its value. Setting a limit to 0 removes the limit. */
 export const tenantChange = body({
   limits: maybe(tableOf(whole)),
   prefixes: maybe(listOf(text)),
@@ -40,18 +40,18 @@ export const tenantChange = body({
 });
 export type TenantChange = BodyOf<typeof tenantChange>;
 
-/** The users of `tenant` may get rules for these actions on a topic of another owner. */
+/** Allows giving the users of `tenant` rules for these actions on a topic of another owner. */
 const grant = body({ actions: listOf(text), tenant: text, topic: text });
 export type Grant = BodyOf<typeof grant>;
 
 export const tenantInfo = body({
-  /** The grants of this tenant's topics to other tenants. */
+  /** The grants that this tenant has given to other tenants. */
   given: listOf(grant),
   limits: tableOf(whole),
   name: text,
   prefixes: listOf(text),
   received: listOf(grant),
-  /** Only for the check of a user: the topics whose grants to this tenant have ended. */
+  /** Topics whose grants to this tenant were revoked. Used only to check a user's rights. */
   revoked: maybe(listOf(text)),
   weight: whole,
 });
@@ -60,8 +60,8 @@ export type TenantInfo = BodyOf<typeof tenantInfo>;
 export const tenantList = codec(listOf(tenantInfo));
 
 /**
- * A disk format. A tenant's key is its name, and a grant's key is `TENANT TOPIC`. An entry with only a
- * version was deleted.
+ * A disk format. A tenant's key is its name, and a grant's key is `TENANT TOPIC`. An entry that has
+ * only a version marks a deletion.
  */
 export const tenantEntry = body({
   grant: maybe(grant),

@@ -1,4 +1,4 @@
-/** Topics: their settings, their statistics, lists of names. */
+/** The settings and statistics of topics, and lists of topic names. */
 import {
   type BodyOf,
   beanTableOf,
@@ -71,7 +71,7 @@ export type TopicConfigList = BodyOf<typeof topicConfigList>;
 export const topicList = body({ brokerAddr: maybe(text), topicList: listOf(text) });
 export type TopicList = BodyOf<typeof topicList>;
 
-/** Clients need the keys to be objects: encode as `legacy`. */
+/** Encode this body as `legacy`, because clients expect objects as table keys. */
 export const topicStatsTable = body({
   offsetTable: beanTableOf(
     messageQueue,

@@ -1,39 +1,38 @@
 /**
- * Remembers bytes and recognizes similar ones later, a word at a time. Successive messages of one
- * client differ only in letters and digits of a few values, so positions found in the remembered
- * bytes are valid for the new ones too.
+ * Remembers an input and recognizes similar inputs later, comparing a word at a time. Successive
+ * messages of one client differ only in the letters and digits of a few values. So positions that were
+ * found in the remembered input are valid for the new input too.
  *
- * Storing bytes costs as much as reading them. So a template is stored only after two inputs of the
- * same length in a row. If a template was never matched, storing pauses for a while.
+ * Storing an input costs as much as parsing it. So a template is stored only after two inputs of the
+ * same length in a row. If a template never matched, no new one is stored for a while.
  */
 
 const WORD_BYTES = 4;
 const PAIR_BYTES = 8;
-/** Replaces bytes that need no check. */
+/** Plain bytes that stand in for the bytes that `arePlain` need not check. */
 const FILLER = 0x4141_4141;
-/** Number of inputs to skip after a template was never matched. */
+/** Number of inputs that are not stored after a template that never matched. */
 const PAUSE = 16;
 
 export class ByteTemplate {
   readonly #words: Int32Array;
-  /** Each pair of words as a double, to skip equal pairs in one step. A NaN equals nothing. */
+  /** Each pair of words as a double, to compare 8 bytes in one step. A NaN equals nothing. */
   readonly #pairs: Float64Array;
-  /** For each word, all bits set in bytes that must be equal. */
+  /** For each word, a mask of the bytes that must be equal. */
   readonly #fixed: Int32Array;
-  /** Number of stored bytes; 0 if there are none. */
   #length = 0;
   #lastLength = 0;
   #wasUseful = false;
   #pause = 0;
 
-  /** Holds up to `bytesMax`, a multiple of eight. */
+  /** `bytesMax` is the capacity, and must be a multiple of eight. */
   constructor(bytesMax: number) {
     this.#words = new Int32Array(bytesMax / WORD_BYTES);
     this.#pairs = new Float64Array(bytesMax / PAIR_BYTES);
     this.#fixed = new Int32Array(bytesMax / WORD_BYTES);
   }
 
-  /** Whether [start, end) has the stored bytes, and plain bytes where any plain byte is allowed. */
+  /** Whether [start, end) equals the stored bytes. A byte marked as free may be any plain byte. */
   matches(view: DataView, start: number, end: number): boolean {
     const length = this.#length;
     if (end - start !== length || length === 0) return false;
@@ -54,13 +53,12 @@ export class ByteTemplate {
     return true;
   }
 
-  /** Forgets the stored bytes. */
   forget(): void {
     if (this.#length > 0 && !this.#wasUseful) this.#pause = PAUSE;
     this.#length = 0;
   }
 
-  /** Whether to store `bytes` bytes that were not recognized and have now been read in full. */
+  /** Whether an unrecognized input of length `bytes`, which was just parsed, is worth storing. */
   shouldStore(bytes: number): boolean {
     this.forget();
     const isAlike = bytes === this.#lastLength;
@@ -72,7 +70,7 @@ export class ByteTemplate {
     return isAlike && bytes >= WORD_BYTES && bytes <= WORD_BYTES * this.#words.length;
   }
 
-  /** Stores [start, end). Where `free` is 1, any plain byte is allowed next time. */
+  /** Stores [start, end). At positions where `free` is 1, a later input may have any plain byte. */
   take(view: DataView, start: number, end: number, free: Uint8Array): void {
     const length = end - start;
     this.#length = length;
@@ -88,7 +86,7 @@ export class ByteTemplate {
       this.#fixed[index] = fixed;
     }
     for (let index = 0; index < length >>> 3; index++) {
-      // 0 would equal -0, whose bytes differ.
+      // Stores NaN instead of 0, because 0 would equal -0, whose bytes differ.
       this.#pairs[index] = view.getFloat64(start + PAIR_BYTES * index, true) || Number.NaN;
     }
   }
@@ -100,7 +98,7 @@ export class ByteTemplate {
   }
 }
 
-/** The first different pair from `first` on, or `count`. The loop must not contain calls. */
+/** Index of the first differing pair from `first` on, or `count`. The loop must contain no calls. */
 // oxlint-disable-next-line eslint/max-params -- takes half as long as a method that reads its fields
 function sameUpTo(
   pairs: Float64Array,
@@ -120,19 +118,19 @@ const AFTER_QUOTES = 0x23;
 const PLAIN_RANGE = 0x80 - AFTER_QUOTES;
 const BACKSLASH = 0x5c;
 
-/** Nearly every byte of JSON: from # to DEL and not a backslash, checked with two comparisons. */
+/** A plain byte lies between # and DEL and is not a backslash. Nearly all JSON bytes are plain. */
 export function isPlain(byte: number): boolean {
   return (byte - AFTER_QUOTES) >>> 0 < PLAIN_RANGE && byte !== BACKSLASH;
 }
 
-/** The end of the whole words from `start` on, before `end`, that have only plain bytes. */
+/** Skips whole words that have only plain bytes, up to `end`. Returns the position after them. */
 export function skipPlainWords(view: DataView, start: number, end: number): number {
   let at = start;
   while (at + WORD_BYTES <= end && arePlain(view.getInt32(at, true))) at += WORD_BYTES;
   return at;
 }
 
-/** Whether all four bytes are plain. Any other byte causes a borrow or has its high bit set. */
+/** Whether all four bytes are plain. A byte that is not causes a borrow or has its high bit set. */
 function arePlain(word: number): boolean {
   const toBackslash = word ^ 0x5c5c_5c5c;
   const low = (word - 0x2323_2323) & ~word;

@@ -1,5 +1,5 @@
 /**
- * Copies and compares several bytes at a time. Up to some hundred bytes, that is faster than a native
+ * Copies and compares several bytes at a time. Up to a few hundred bytes, this is faster than a native
  * call, and several times faster than a loop over the characters of a string.
  */
 import { viewOf } from './data-view.ts';
@@ -19,7 +19,7 @@ export function copyShort(
   let done = 0;
   for (; done + DOUBLE_BYTES <= bytes; done += DOUBLE_BYTES) {
     const double = from.getFloat64(start + done, true);
-    // The bits of a NaN may change.
+    // Copying a NaN as a double may change its bits, so the rest is copied as integers.
     if (Number.isNaN(double)) break;
     into.setFloat64(at + done, double, true);
   }
@@ -46,12 +46,12 @@ export function areSame(
   return done === bytes;
 }
 
-/** Names in filters come from clients, so the cache is limited in number and length. */
+/** Names in filters come from clients, so the cache limits their number and their length. */
 const NAMES_MAX = 1024;
 const NAME_BYTES_MAX = 255;
 const encodedNames = new Map<string, DataView>();
 
-/** The bytes of an ASCII name. */
+/** Returns the bytes of an ASCII name, from a cache if possible. */
 export function encodeName(name: string): DataView {
   let encoded = encodedNames.get(name);
   if (encoded !== undefined) return encoded;

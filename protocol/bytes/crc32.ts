@@ -11,7 +11,7 @@ const CALL_FROM_BYTES = 200;
 const MASK = 0x7fff_ffff;
 const POLYNOMIAL = 0xedb8_8320;
 
-/** Eight tables of 256: slicing-by-8. */
+/** Eight tables of 256 entries, for the slicing-by-8 algorithm. */
 const table = new Int32Array(2048);
 for (let byte = 0; byte < 256; byte++) {
   let crc = byte;
@@ -64,7 +64,7 @@ export function extendCrc(before: number, view: DataView, start: number, end: nu
   return ~crc;
 }
 
-/** The CRC of two runs of bytes in a row, from the CRC of each. */
+/** Computes the CRC of two consecutive byte ranges from the CRC of each range. */
 export function joinCrcs(first: number, second: number, secondBytes: number): number {
   let crc = first;
   for (let rest = secondBytes; rest !== 0; rest &= rest - 1) {
@@ -73,7 +73,7 @@ export function joinCrcs(first: number, second: number, secondBytes: number): nu
   return crc ^ second;
 }
 
-/** By `power`: how each byte of a CRC changes when 2 ** power zero bytes are appended. */
+/** Entry `power` says how each byte of a CRC changes when 2 ** power zero bytes are appended. */
 const zerosTables: Int32Array[] = [];
 
 function zerosTable(power: number): Int32Array {
@@ -88,7 +88,7 @@ function addZerosTable(half: Int32Array | undefined): void {
   zerosTables.push(Int32Array.from({ length: 1024 }, (_, index) => moved(crcOf(index))));
 }
 
-/** Looks each of the four bytes up in its own table of 256. */
+/** Looks up each of the four bytes in its own table of 256 entries. */
 function ofWord(tables: Int32Array, word: number): number {
   return (
     (tables[768 + (word & 255)] as number) ^
@@ -99,9 +99,8 @@ function ofWord(tables: Int32Array, word: number): number {
 }
 
 /**
- * From now on, computes long checksums with the native package if possible. Returns `zlib` if the
- * package is not installed, or not for this machine. If it is installed but fails to load, that is
- * an error.
+ * Loads the native package, which then computes long checksums. Returns `zlib` if the package is not
+ * installed or has no build for this machine. Throws if the package is installed but fails to load.
  */
 export function loadNativeCrc32(load: () => unknown = requireNative): 'native' | 'zlib' {
   try {

@@ -3,12 +3,12 @@
 const MINUS = 0x2d;
 const ZERO = 0x30;
 
-/** Numbers with more digits may be unsafe. */
+/** Numbers with more digits may not be safe integers. */
 const DIGITS_MAX = 16;
 
 /**
- * The safe integer in [start, end): digits, possibly after a minus. NaN if there is none: the
- * caller then takes the slow path, which reads all 64 bits or reports what is wrong.
+ * Parses the safe integer in [start, end): digits with an optional minus sign. Returns NaN for anything
+ * else. The caller then takes the slow path, which reads all 64 bits or reports the error.
  */
 export function parseDecimal(buffer: Buffer, start: number, end: number): number {
   const isNegative = buffer[start] === MINUS;

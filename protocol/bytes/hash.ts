@@ -10,11 +10,11 @@ export function javaHash(text: string): number {
   return hash;
 }
 
-/** `javaHash` of the UTF-8 text in [start, end), continuing from `seed`; no string for ASCII. */
+/** `javaHash` of the UTF-8 text in [start, end), starting from `seed`. Makes no string for ASCII. */
 export function javaHashBytes(buffer: Buffer, start: number, end: number, seed = 0): number {
   let hash = seed;
   let position = start;
-  // Four bytes at a time, so that only one multiplication, not four, depends on the last result.
+  // Takes four bytes per step, so that only one multiplication in four waits for the last result.
   for (; position + 4 <= end; position += 4) {
     const a = buffer[position] as number;
     const b = buffer[position + 1] as number;

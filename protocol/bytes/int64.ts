@@ -1,13 +1,13 @@
 /**
  * Java's 64-bit integers, in two forms.
  *
- * Quantities, with which we calculate, are numbers: real offsets, times and sizes are below 2^53.
- * Larger values, such as Java's `Long.MAX_VALUE` for "no limit", are read as the nearest safe
- * integer and written as Java's limit again.
+ * Values that we calculate with are JavaScript numbers: real offsets, times and sizes are below 2^53.
+ * Larger values, such as Java's `Long.MAX_VALUE` for "no limit", are read as the nearest safe integer
+ * and written back as Java's limit.
  *
- * `Int64` is exact. It is for values that a peer chooses and that we only compare, store and pass
- * on: versions, for which the Go client uses nanoseconds (1.7 × 10^18), and the creation time that
- * a producer sets.
+ * `Int64` is exact. It is for values that a peer chooses and that we only compare, store and pass on.
+ * Examples are versions, for which the Go client uses nanoseconds (1.7 × 10^18), and the creation time
+ * that a producer sets.
  */
 
 /**
@@ -30,18 +30,18 @@ export function parseInt64(text: string): Int64 | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
   const number = Number(text);
   if (Math.abs(number) < MAX) return number;
-  // The time of `BigInt` grows faster than the number of digits.
+  // Refuses huge numbers first, because `BigInt` takes more than linear time to parse digits.
   if (Math.abs(number) > 2 ** 63) return undefined;
   const value = BigInt(text);
   return BigInt.asIntN(64, value) === value ? int64Of(value) : undefined;
 }
 
-/** Converts to a quantity. */
+/** Converts to the nearest safe integer. */
 export function clampLong(value: Int64): number {
   return Math.max(-MAX, Math.min(Number(value), MAX));
 }
 
-/** Decimal digits. A value that `clampLong` limited becomes the limit of Java's range again. */
+/** Prints the value in decimal. A value that `clampLong` has clamped is printed as Java's limit. */
 export function printLong(value: Int64): string {
   if (typeof value === 'bigint') return String(value);
   if (value >= MAX) return LONG_MAX;
@@ -75,7 +75,7 @@ export function writeViewLong(view: DataView, position: number, value: number): 
   view.setInt32(position + 4, value | 0);
 }
 
-/** Like `readLong`, but faster: it does not limit the value. */
+/** Like `readLong`, but faster, because it does not clamp the value. */
 export function readViewLong(view: DataView, position: number): number {
   return view.getInt32(position) * TWO_32 + view.getUint32(position + 4);
 }

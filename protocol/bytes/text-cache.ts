@@ -1,10 +1,10 @@
-/** Decodes UTF-8. Most texts are the same as in the message before, and then need no new string. */
+/** Decodes UTF-8 and caches the strings, because most texts repeat from one message to the next. */
 
 import { areSame, copyShort } from './copy-compare.ts';
 import { viewOf } from './data-view.ts';
 
 const PLACES = 16;
-/** Longer texts are decoded each time. */
+/** Longer texts are not cached. */
 const BYTES_MAX = 64;
 
 export class TextCache {
@@ -13,8 +13,8 @@ export class TextCache {
   readonly #bytes = viewOf(Buffer.allocUnsafe(PLACES * BYTES_MAX));
 
   /**
-   * The text in `buffer[start, end)`; `view` shows the same buffer. `hint` is any number that is the
-   * same for texts that are likely to be the same.
+   * Decodes `buffer[start, end)`. `view` must cover the same buffer. `hint` selects the cache slot:
+   * pass the same number for texts that are likely to be equal.
    */
   // oxlint-disable-next-line eslint/max-params -- a span; an object would be allocated
   read(hint: number, buffer: Buffer, view: DataView, start: number, end: number): string {
@@ -33,7 +33,7 @@ export class TextCache {
   }
 }
 
-/** `compute`, which must be pure, is not called again while the argument stays the same. */
+/** Wraps the pure function `compute`, so that it is called only when the argument changes. */
 export function rememberingLast<A extends number | string, R>(
   compute: (argument: A) => R,
 ): (argument: A) => R {

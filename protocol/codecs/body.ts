@@ -26,7 +26,7 @@ import { splitTable } from '../json/json-split.ts';
 export interface Shape<T> {
   /** The value of a missing member. */
   fallback(): T;
-  /** Whether a present member is treated as missing. */
+  /** Whether this value is treated as if the member were missing. */
   isUnknown?(json: Json): boolean;
   read(json: Json, place: string): T;
   /** The value to print; undefined if the member is left out. */
@@ -42,17 +42,17 @@ export type BodyForm = 'legacy' | 'standard' | 'strict';
 
 export interface BodyCodec<T> extends Shape<T> {
   decode(bytes: Buffer): T;
-  /** Like `decode`, but pauses after each part of the member `table`. A small body has no pause. */
+  /** Like `decode`, but yields after each part of the member `table`. A small body never yields. */
   decodeInSlices(bytes: Buffer, table: string): Generator<'pause', T>;
   encode(value: T, form?: BodyForm): Buffer;
   /**
    * Like `encode`, but in parts, for tables that are too large for one turn of the event loop. Each
-   * entry is read when its part is made. The default format is `standard`.
+   * table entry is read only when its part is encoded. The default format is `standard`.
    */
   encodeInParts(value: T | WithEntries<T>, form?: Exclude<BodyForm, 'strict'>): Iterable<Buffer>;
 }
 
-/** A body with entries in place of its tables, because a large `Map` takes long to copy. */
+/** A body whose tables are iterables of entries, because copying a large `Map` is slow. */
 type WithEntries<T> = { readonly [N in keyof T]: EntriesOf<T[N]> };
 type EntriesOf<M> = M extends ReadonlyMap<infer K, infer V> ? Iterable<readonly [K, V]> : M;
 
@@ -87,7 +87,7 @@ export const text: Shape<string> = {
 
 const IDENTIFIER_LENGTH_MAX = 512;
 
-/** A name or id of which a server keeps a copy for each item of a list, so it must be short. */
+/** A name or id. It must be short, because a server keeps a copy of it for each item of a list. */
 export const identifier: Shape<string> = {
   ...text,
   read(json, place) {
@@ -97,14 +97,13 @@ export const identifier: Shape<string> = {
   },
 };
 
-/** A whole number of 64 bits that is a quantity: see `int64.ts`. */
+/** A 64-bit integer that is clamped to a safe JavaScript number: see `int64.ts`. */
 export const whole: Shape<number> = {
   fallback: () => 0,
   read: (json, place) => clampLong(int64.read(json, place)),
   write: (value) => value,
 };
 
-/** A whole number of 32 bits. */
 export const int: Shape<number> = {
   fallback: () => 0,
   read(json, place) {
@@ -115,7 +114,7 @@ export const int: Shape<number> = {
   write: (value) => value,
 };
 
-/** The exact 64 bits of a value that a peer chooses. */
+/** An exact 64-bit integer, for values that a peer chooses. */
 export const int64: Shape<Int64> = {
   fallback: () => 0,
   read(json, place) {
@@ -186,7 +185,6 @@ export function oneOf<const N extends readonly [string, ...string[]]>(names: N):
   };
 }
 
-/** A member that may be missing. */
 export function maybe<T>(shape: Shape<T>): Shape<T | undefined> {
   return {
     ...shape,
@@ -196,7 +194,7 @@ export function maybe<T>(shape: Shape<T>): Shape<T | undefined> {
   };
 }
 
-/** Changes the value of a missing member from the type's default to `fallback`. */
+/** Makes a missing member read as `fallback` instead of the type's default. */
 export function orElse<T>(fallback: T, shape: Shape<T>): Shape<T> {
   return { ...shape, fallback: () => fallback };
 }
@@ -239,7 +237,7 @@ export function numberTableOf<T>(shape: Shape<T>): Shape<ReadonlyMap<number, T>>
   return tableShape((key, place) => whole.read(key, `a key of ${place}`), shape);
 }
 
-/** The keys are objects. Two equal objects are still two keys, as in any `Map`. */
+/** A table whose keys are objects. Two equal objects are still two keys, as in any `Map`. */
 export function beanTableOf<K extends object, T>(
   keys: Shape<K>,
   shape: Shape<T>,
@@ -250,7 +248,7 @@ export function beanTableOf<K extends object, T>(
   }, shape);
 }
 
-/** An object with these members; also the codec of a body that is such an object. */
+/** The shape of an object with these members. The result is also the codec of a whole body. */
 export function body<M extends Members>(members: M): BodyCodec<ObjectOf<M>> {
   const shapes = Object.entries(members);
   const read = (json: Json, place: string): ObjectOf<M> => {
@@ -280,7 +278,7 @@ export function body<M extends Members>(members: M): BodyCodec<ObjectOf<M>> {
   });
 }
 
-/** The codec of a body with any other shape, such as a list. */
+/** The codec of a body that is not an object, such as a list. */
 export function codec<T>(shape: Shape<T>): BodyCodec<T> {
   const decode = (bytes: Buffer): T =>
     shape.read(parse(bytes.toString('utf8'), 'the body'), 'body');
@@ -299,7 +297,7 @@ export function codec<T>(shape: Shape<T>): BodyCodec<T> {
       return { ...last, [table]: entries } as T;
     },
     encode: (value, form = 'legacy') => Buffer.from(printers[form](shape.write(value))),
-    // To print a table, only its entries are needed.
+    // The cast is safe, because printing a table needs only its entries.
     encodeInParts: (value, form = 'standard') =>
       inParts(piecesOf(shape.write(value as T), printers[form])),
   };
@@ -321,12 +319,12 @@ function* inParts(pieces: Iterable<string>): Generator<Buffer> {
 
 type Printer = (value: Printable) => string;
 
-/** The text of `print`, with one piece for each entry of a table and each item of a list. */
+/** Yields the output of `print` in pieces: one for each table entry and each list item. */
 function* piecesOf(value: Printable, print: Printer): Generator<string> {
   let before = '{';
   if (value instanceof PrintedTable) {
     for (const [key, item] of value) {
-      // Only the printer knows how its format writes a key.
+      // Prints a table with one entry and cuts out the key, because only `print` knows its format.
       yield before + print(new Map([[key, 0]])).slice(1, -'0}'.length);
       if (item instanceof PrintedList) yield* itemsOf(item, print);
       else yield print(item);

@@ -1,24 +1,24 @@
 /**
- * The types of header fields: how a field is parsed and printed, whether it is required, its name
- * on the wire, and the resource it names. A header is a table of these.
+ * The types of header fields: how a field is parsed and printed, whether it is required, its name on
+ * the wire, and the resource it names. A header is a table of such fields.
  *
- * On the wire every field is text. An empty value means the same as a missing one, except for
- * required text, which may be empty: binary headers cannot distinguish the two.
+ * On the wire every field is text. An empty value counts as missing, because binary headers cannot
+ * distinguish the two. The exception is a required text field, which may be empty.
  */
 
 import { clampLong, type Int64, parseInt64, printLong } from '../bytes/int64.ts';
 import { Failure } from '../failures/failures.ts';
 
 export interface Field<T> {
-  /** Throws `Failure` MalformedRequest, which calls the field `name`. */
+  /** Throws `Failure` MalformedRequest. `name` is the field's name for the error message. */
   parse(raw: string, name: string): T;
   print(value: T): string;
-  /** Completes "expected …" in messages. */
+  /** The text that follows "expected" in error messages. */
   readonly expected: string;
   readonly required: boolean;
   /** The key on the wire if it differs from the name. */
   readonly key?: string;
-  /** The value names a resource, for which access is checked. */
+  /** Set if the value is the name of a topic or group. Access to that resource is checked. */
   readonly resource?: 'topic' | 'group';
 }
 
@@ -29,7 +29,7 @@ export const text: Field<string> = {
   required: true,
 };
 
-/** Read as in Java: everything except "true" is false. */
+/** A boolean, read as in Java: everything except "true" is false. */
 export const flag: Field<boolean> = {
   parse: (raw) => raw.toLowerCase() === 'true',
   print: String,
@@ -48,7 +48,7 @@ export const int: Field<number> = {
   required: true,
 };
 
-/** 64 bits that are a quantity: see `int64.ts`. */
+/** A 64-bit integer that is clamped to a safe JavaScript number: see `int64.ts`. */
 export const long: Field<number> = {
   parse: (raw, name) => clampLong(int64.parse(raw, name)),
   print: printLong,
@@ -56,7 +56,7 @@ export const long: Field<number> = {
   required: true,
 };
 
-/** The exact 64 bits of a value that a peer chooses. */
+/** An exact 64-bit integer, for values that a peer chooses. */
 export const int64: Field<Int64> = {
   parse(raw, name) {
     const value = parseInt64(raw);
@@ -73,7 +73,7 @@ export const group: Field<string> = { ...text, resource: 'group' };
 
 export type Boundary = 'LOWER' | 'UPPER';
 
-/** Selects one of several messages with the same time. As in Java, the default is the lower bound. */
+/** Selects the first or last of several messages with the same time. As in Java, first by default. */
 export const boundary: Field<Boundary> = {
   parse: (raw) => (raw.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER'),
   print: (value) => value,

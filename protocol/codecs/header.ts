@@ -1,15 +1,15 @@
 /**
  * Makes the codec of a header from a table of fields: `header({ topic, queueId: int })`.
  *
- * Required fields must be present and unknown keys are ignored. A header without fields is read as
- * one in which every field is missing.
+ * Required fields must be present, and unknown keys are ignored. If a header has no fields at all,
+ * every field counts as missing.
  */
 
 import { Failure } from '../failures/failures.ts';
 import type { WireFields } from '../frames/command-header.ts';
 import type { Field } from './fields.ts';
 
-/** `Field<T>` accepts a `T` as a parameter, so only the common type fits a table of all fields. */
+/** Uses `Field<unknown>`, because `print` takes a `T` and no other type fits all fields. */
 export type Fields = Readonly<Record<string, Field<unknown>>>;
 
 type ValueOf<F> = F extends Field<infer T> ? T : never;
@@ -17,7 +17,7 @@ type OptionalNames<F> = {
   [N in keyof F]: undefined extends ValueOf<F[N]> ? N : never;
 }[keyof F];
 
-/** The value that a table of fields describes. */
+/** The type of a decoded header with the fields `F`. */
 export type HeaderOf<F> = {
   readonly [N in Exclude<keyof F, OptionalNames<F>>]: ValueOf<F[N]>;
 } & {

@@ -8,7 +8,7 @@ export const WIRE = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 } as const
 
 const WORD = 2 ** 32;
 const VARINT_BYTES_MAX = 10;
-/** A two-byte element becomes an object of hundreds of bytes, so a size limit is not enough. */
+/** Limits the number of fields, because a field of two bytes can take hundreds of bytes in memory. */
 const FIELDS_MAX = 200_000;
 
 export function malformed(problem: string): never {
@@ -18,7 +18,7 @@ export function malformed(problem: string): never {
 export class WireReader {
   readonly buffer: Buffer;
   at: number;
-  /** The end of the innermost message. */
+  /** The position at which the innermost nested message ends. */
   end: number;
   #fields = 0;
 
@@ -28,7 +28,7 @@ export class WireReader {
     this.end = end;
   }
 
-  /** The field number times eight, plus the wire type. */
+  /** Reads a tag: the field number times eight, plus the wire type. */
   tag(): number {
     if (++this.#fields > FIELDS_MAX) malformed(`it has more than ${FIELDS_MAX} fields`);
     const tag = this.varint();
@@ -52,7 +52,7 @@ export class WireReader {
     return malformed('a number has more than ten bytes');
   }
 
-  /** Moves past `bytes`; returns where they begin. */
+  /** Skips `bytes` bytes, and returns the position at which they begin. */
   advance(bytes: number): number {
     const start = this.at;
     if (bytes < 0 || bytes > this.end - start) malformed('a field is cut off');
@@ -121,7 +121,7 @@ export class WireWriter {
     this.at = this.buffer.writeDoubleLE(value, this.at);
   }
 
-  /** A fixed64 or sfixed64. `high` and `low` are its halves. */
+  /** Writes a fixed64 or sfixed64, given as two 32-bit halves. */
   fixed64(high: number, low: number): void {
     this.#reserve(8);
     this.buffer.writeUInt32LE(low >>> 0, this.at);
@@ -133,7 +133,7 @@ export class WireWriter {
     this.encoded(value);
   }
 
-  /** Adds fields that were encoded before. */
+  /** Appends fields that are already encoded. */
   encoded(value: Buffer): void {
     this.#reserve(value.length);
     this.buffer.set(value, this.at);
@@ -175,7 +175,7 @@ export class WireWriter {
   }
 }
 
-/** Writes UTF-8; returns the position after it. */
+/** Writes the text as UTF-8, and returns the position after it. */
 export function putText(buffer: Buffer, start: number, text: string): number {
   const { length } = text;
   if (length > SHORT_TEXT) return start + buffer.write(text, start);

@@ -1,8 +1,8 @@
 /**
- * Every failure that a peer can get as an answer: its code in each protocol, and whether another
- * attempt may help. Servers throw failures by name, clients use the table to read answers, and the
- * reference page lists it. Outcomes with their own header (nothing to pull, offset moved, stored
- * but not flushed) are not failures but answers with another code.
+ * Every failure that a peer can get as an answer, with its code in each protocol and whether a retry
+ * may help. Servers throw failures by name, clients use this table to read answers, and the reference
+ * page lists the table. Outcomes that have their own header (nothing to pull, offset moved, stored but
+ * not flushed) are not failures. They are normal answers with a different code.
  */
 import type { WireFields } from '../frames/command-header.ts';
 
@@ -19,7 +19,7 @@ export const failures = {
     retriable: false,
     doc: 'A field or the body of the request is missing or cannot be read.',
   },
-  /** This server's table has no row for the request code. */
+  /** This server does not know the request code. */
   RequestNotSupported: {
     remoting: 3,
     grpc: 50100,
@@ -275,7 +275,7 @@ export const failures = {
 
 interface FailureRow {
   readonly remoting: number;
-  /** The proxy's code for this failure; if absent, its code for all other errors. */
+  /** The gRPC status code that the proxy returns. If absent, the proxy uses its general error code. */
   readonly grpc?: number;
   readonly retriable: boolean;
   readonly doc: string;
@@ -299,7 +299,6 @@ export class Failure extends Error {
     this.fields = options?.fields;
   }
 
-  /** The response code of this failure in the remoting protocol. */
   get code(): number {
     return failures[this.name].remoting;
   }
@@ -311,7 +310,7 @@ export class Failure extends Error {
 
 const byCode = new Map<number, FailureName>();
 for (const [name, { remoting }] of Object.entries(failures)) {
-  // If several rows share a code, the code is read back as the first row.
+  // If several failures share a code, a received code is mapped to the first of them.
   if (!byCode.has(remoting)) byCode.set(remoting, name as FailureName);
 }
 
@@ -320,5 +319,5 @@ export function findFailure(code: number): FailureName | undefined {
   return byCode.get(code);
 }
 
-/** Ends the text that refuses a record in the log, so that a replica does not think it is missing. */
+/** The end of the error text for a withheld record. It tells a replica that the record is not lost. */
 export const WITHHELD_RECORD = 'the record is internal or has expired';

@@ -1,4 +1,4 @@
-/** Every response code of RocketMQ by its own name, for outcomes and other servers' answers. */
+/** All of RocketMQ's response codes by their original names, for outcomes and for reading answers. */
 export const responseCodes = {
   SUCCESS: 0,
   SYSTEM_ERROR: 1,
@@ -76,7 +76,7 @@ const names: ReadonlyMap<number, string> = new Map(
   Object.entries(responseCodes).map(([name, code]) => [code, name]),
 );
 
-/** The name of a response code for people to read, or the number if it is unknown. */
+/** The readable name of a response code, or the number if the code is unknown. */
 export function responseCodeName(code: number): string {
   return names.get(code) ?? String(code);
 }

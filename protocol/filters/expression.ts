@@ -21,26 +21,24 @@ import { FilterSyntaxError, Words } from './words.ts';
 
 export interface Evaluate {
   (properties: PropertyLookup): Value;
-  /** The number of names, constants, signs and parentheses in a whole expression: a measure of cost. */
+  /** Number of names, constants, signs and parentheses in the expression. It measures the cost. */
   readonly valueCount?: number;
 }
 
-/** A part of an expression. */
 interface Part {
   readonly evaluate: Evaluate;
   /** The name of the property, if the part is a property. */
   readonly name?: string;
-  /** Absent unless the part is a constant. */
   readonly constant?: Exclude<Value, typeof FAILED>;
-  /** Whether the part is always true, false or unknown. */
+  /** Whether the part is a condition, that is, evaluates to true, false or unknown. */
   readonly isCondition: boolean;
 }
 
-/** Deeper parentheses and chains of NOT are refused, since each takes a place on the stack. */
+/** Maximum nesting of parentheses and NOT, because each level uses stack space. */
 const DEPTH_MAX = 200;
-/** The limit for comparisons that follow each other directly, as in `a = b = c`. */
+/** Maximum number of chained comparisons, as in `a = b = c`. */
 const CHAINED_MAX = 1000;
-/** Bounds the time for one message. The texts of a list do not count, because they form a set. */
+/** Limits the time spent on one message. The texts of an `IN` list form a set and do not count. */
 const VALUES_MAX = 50_000;
 
 /** Throws a `FilterSyntaxError`. A message passes the filter only if the expression is true for it. */
@@ -107,7 +105,7 @@ class Reader {
     );
   }
 
-  /** `BETWEEN`, `IN` and the tests of texts, each also with `NOT` before it. */
+  /** Parses `BETWEEN`, `IN` and the string tests such as `CONTAINS`, each with an optional `NOT`. */
   #test(left: Part): Part {
     const isNegated = this.#words.takeIf('NOT');
     const { kind, text } = this.#words.peek();
@@ -124,7 +122,7 @@ class Reader {
     this.#words.require('AND');
     const high = this.#value();
     if (!isNegated) requireRange(low.constant, high.constant);
-    // Evaluating `left` for each bound would double the work with each nested range.
+    // Evaluates `left` only once. Once per bound would double the work with each nested `BETWEEN`.
     let value: Value = null;
     const known = { ...left, evaluate: () => value };
     const { evaluate } = isNegated
@@ -248,7 +246,7 @@ function condition(evaluate: Evaluate): Part {
   return { evaluate, isCondition: true };
 }
 
-/** A property as a condition is never true: its value is a text. */
+/** Converts a part to a condition. A bare property is never true, because its value is a string. */
 function conditionOf(part: Part): Part {
   if (part.isCondition) return part;
   if (part.name === undefined) {
@@ -257,7 +255,7 @@ function conditionOf(part: Part): Part {
   return condition((properties) => (part.evaluate(properties) === null ? null : false));
 }
 
-/** `OR` if `decisive` is true, else `AND`. One part with the value `decisive` decides the result. */
+/** Joins the parts with `OR` if `decisive` is true, otherwise with `AND`. */
 function joined(parts: readonly Part[], decisive: boolean): Part {
   if (parts.length === 1) return parts[0] as Part;
   const conditions = parts.map((part) => conditionOf(part).evaluate);
@@ -356,7 +354,7 @@ function membership({ name, evaluate }: Part, texts: readonly string[], isNegate
   });
 }
 
-/** False if the value is not a text or `wanted` is empty, even with `NOT`. */
+/** The test is false, even with `NOT`, if the value is not a string or `wanted` is empty. */
 function textTest({ evaluate }: Part, wanted: string, isNegated: boolean, test: TextTest): Part {
   return condition((properties) => {
     if (wanted === '') return false;

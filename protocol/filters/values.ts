@@ -1,23 +1,23 @@
 /**
  * The values in a filter expression, and how RocketMQ compares them. Every property of a message is a
- * text. A comparison converts it to the type of the other side: a whole number, a decimal number or a
+ * string. A comparison converts the string to the type of the other operand: integer, decimal number or
  * boolean.
  */
 
-/** A number with its type in Java, which decides which texts it can be compared with. */
+/** A number with its Java type. The type decides which strings the number can be compared with. */
 export interface TypedNumber {
   readonly type: 'int' | 'long' | 'double';
   readonly value: number | bigint;
 }
 
-/** The values cannot be compared: the message does not match, whatever surrounds the comparison. */
+/** Result of an impossible comparison. The message then fails the whole filter, even under `NOT`. */
 export const FAILED = Symbol('failed');
 
 export type Value = string | boolean | TypedNumber | null | typeof FAILED;
 
 const INT_MAX = 2n ** 31n - 1n;
 const LONG_MAX = 2n ** 63n - 1n;
-/** Checked first, because the time of `BigInt` grows faster than the number of digits. */
+/** The length is checked first, because `BigInt` takes more than linear time to parse digits. */
 const LONG_DIGITS_MAX = 19;
 
 /** Undefined if the number is too large. */
@@ -32,7 +32,7 @@ export function negative({ type, value }: TypedNumber): TypedNumber {
   return { type, value: -value };
 }
 
-/** Negative, 0 or positive; `FAILED` if they cannot be compared. */
+/** Returns a negative number, 0 or a positive number, or `FAILED` if the values are not comparable. */
 export function compareValues(
   left: string | boolean | TypedNumber,
   right: string | boolean | TypedNumber,
@@ -56,7 +56,7 @@ function compareText(left: string, right: string | boolean | TypedNumber): numbe
   return converted === undefined ? FAILED : compareNumbers(converted, right);
 }
 
-/** Two texts are compared as numbers. */
+/** Compares two strings as decimal numbers. */
 export function compareAsDecimals(left: string, right: string): number | typeof FAILED {
   const [first, second] = [numberIn(left, 'double'), numberIn(right, 'double')];
   return first === undefined || second === undefined ? FAILED : compareNumbers(first, second);
@@ -68,7 +68,7 @@ function compareNumbers(left: TypedNumber, right: TypedNumber): number {
   const second = areDecimal ? Number(right.value) : right.value;
   if (first < second) return -1;
   if (first > second) return 1;
-  // Equal, unless there is a NaN, which Java sorts last.
+  // The numbers are equal, unless one is NaN, which Java sorts last.
   return Number(Number.isNaN(first)) - Number(Number.isNaN(second));
 }
 
@@ -76,7 +76,7 @@ const WHOLE = new RegExp(String.raw`^[+-]?0*(?:0|[1-9]\d{0,${LONG_DIGITS_MAX - 1
 const DECIMAL = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?[fd]?)$/i;
 const RANGE_END = { int: INT_MAX, long: LONG_MAX } as const;
 
-/** The number in a text, as Java reads it; undefined if it has another form or is out of range. */
+/** Parses a number as Java does. Returns undefined if the text is invalid or out of range. */
 function numberIn(text: string, type: TypedNumber['type']): TypedNumber | undefined {
   if (type === 'double') {
     const trimmed = text.trim();

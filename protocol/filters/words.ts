@@ -1,17 +1,16 @@
 /**
- * The words of a filter expression, read one at a time: RocketMQ ignores everything after a whole
- * expression, so text that cannot be read is no mistake there.
+ * The tokenizer for filter expressions. It reads tokens only on demand, because RocketMQ ignores
+ * everything after a complete expression. Invalid text after the expression is therefore not an error.
  */
 
 export interface Word {
   readonly kind: 'name' | 'keyword' | 'integer' | 'decimal' | 'text' | 'symbol' | 'end';
-  /** Keywords in upper case; texts without their quotes. */
+  /** Keywords are converted to upper case, and string literals have no quotes. */
   readonly text: string;
   /** Position in the expression, for error messages. */
   readonly at: number;
 }
 
-/** An expression that cannot be read. */
 export class FilterSyntaxError extends Error {
   override readonly name = 'FilterSyntaxError';
 }
@@ -36,7 +35,7 @@ const BETWEEN_WORDS = /(?:[ \t\n\r\f]+|--[^\n\r]*[\n\r]|\/\*[^*]*\*+(?:[^*/][^*]
 const WORD =
   /(?<name>[a-z_$][\w$]*)|(?<decimal>\d+\.\d*(?:e[+-]?\d+)?|\.\d+(?:e[+-]?\d+)?|\d+e[+-]?\d+)|(?<integer>(?:0|[1-9]\d*)l?)|(?<text>'[^']*(?:''[^']*)*')|(?<symbol><>|[<>]=?|[=(),+-])/iy;
 
-/** The patterns need room on their stack for each comment and each doubled quote. */
+/** Limits the length, because the regular expressions use stack for each comment and doubled quote. */
 const CHARACTERS_MAX = 4_000_000;
 
 const KINDS = ['name', 'decimal', 'integer', 'text', 'symbol'] as const;
@@ -53,7 +52,6 @@ export class Words {
     this.#text = text;
   }
 
-  /** Returns the next word without taking it. */
   peek(): Word {
     this.#next ??= this.#read();
     return this.#next;

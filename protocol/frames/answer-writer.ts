@@ -3,8 +3,8 @@
 const WORD_BYTES = 8;
 
 /**
- * Constant bytes, written a word at a time. `put` may overwrite up to seven bytes after them, so
- * write the pieces in their order in the answer.
+ * Constant bytes that are written a word at a time. `put` may overwrite up to seven bytes after the
+ * piece, so write the pieces of an answer from first to last.
  */
 export class Piece {
   /** Doubles are the widest values that the engine moves without an allocation. */
@@ -19,7 +19,7 @@ export class Piece {
     for (let index = 0; index < this.#words.length; index++) {
       this.#words[index] = padded.readDoubleLE(index * WORD_BYTES);
     }
-    // The bits of a NaN may change. No UTF-8 text reads as a NaN.
+    // Writing a NaN may change its bits. UTF-8 text never looks like a NaN.
     if (this.#words.includes(Number.NaN)) throw new RangeError('A piece must not read as NaN');
   }
 
@@ -33,7 +33,7 @@ export class Piece {
   }
 }
 
-/** The two characters of each number, as a 16-bit value. */
+/** A table of the two digit characters of each number below `count`, as 16-bit values. */
 function pairsOf(count: number, radix: number): Int16Array {
   return Int16Array.from({ length: count }, (_, number) =>
     Buffer.from(number.toString(radix).toUpperCase().padStart(2, '0')).readInt16BE(0),
@@ -72,7 +72,7 @@ export function putDecimal(view: DataView, start: number, value: number): number
   return start + digits;
 }
 
-/** Writes the sixteen digits of a 64-bit number. */
+/** Writes a 64-bit number as sixteen hexadecimal digits. */
 export function putHex16(view: DataView, start: number, value: number): number {
   putHex8(view, start, Math.floor(value / 0x1_0000_0000));
   putHex8(view, start + 8, value >>> 0);
@@ -86,7 +86,7 @@ function putHex8(view: DataView, at: number, value: number): void {
   view.setInt16(at + 6, HEX_PAIRS[value & 0xff] as number);
 }
 
-/** A field of a binary header. */
+/** Encodes one field of a binary header. */
 export function binaryField(name: string, value = ''): Buffer {
   const bytes = Buffer.alloc(2 + name.length + 4 + Buffer.byteLength(value));
   bytes.writeInt16BE(name.length, 0);

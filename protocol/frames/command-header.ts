@@ -2,7 +2,7 @@
  * The content of a frame's header, independent of its format, and the error for an invalid frame.
  */
 
-/** The request's own fields by name, all as text. Of duplicates, the last one is kept. */
+/** The request-specific fields by name, all as text. If a name occurs twice, the last value wins. */
 export type WireFields = Readonly<Record<string, string>>;
 
 /** A command without its body and serialization. */
@@ -24,8 +24,8 @@ export interface CommandHeader {
 export const NO_FIELDS: WireFields = Object.freeze({});
 
 /**
- * Bytes that are not a frame of the remoting protocol. A peer that sends them gets no answer: its
- * connection is closed, because nothing after them can be trusted.
+ * Thrown for bytes that are not a frame of the remoting protocol. The peer gets no answer and its
+ * connection is closed, because the following bytes cannot be trusted either.
  */
 export class MalformedFrame extends Error {
   override readonly name = 'MalformedFrame';

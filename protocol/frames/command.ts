@@ -21,8 +21,8 @@ export interface Command extends CommandHeader {
 }
 
 /**
- * The version number of RocketMQ 5.3.3. Every frame contains it. No client or tool up to 5.5.1 checks
- * for a higher number, so they still use the newer requests.
+ * The version number of RocketMQ 5.3.3, which Gantry puts in every frame. No client or tool up to 5.5.1
+ * checks for a higher number, so all of them still use the newer requests.
  */
 export const VERSION = 479;
 
@@ -31,7 +31,7 @@ export const ONEWAY_FLAG = 2;
 
 export const NO_BODY: Buffer = Buffer.alloc(0);
 
-/** The length, and the word with serialization and header length. */
+/** Size of the frame's length plus the word that holds serialization and header length. */
 const FRAME_PREFIX_BYTES = 8;
 const JSON_TYPE = 0;
 const BINARY_TYPE = 1;
@@ -64,7 +64,7 @@ export function decodeCommand(frame: Buffer): Command {
     );
   }
   const header = frame.subarray(FRAME_PREFIX_BYTES, headerEnd);
-  // An empty view would keep the frame's memory alive for as long as a long poll waits.
+  // Uses `NO_BODY`, because an empty view would keep the frame in memory during a long poll.
   const body = headerEnd === frame.length ? NO_BODY : frame.subarray(headerEnd);
   const type = frame[4];
   if (type === JSON_TYPE) return commandOf(decodeJsonHeader(header), body, 'JSON');
@@ -72,7 +72,7 @@ export function decodeCommand(frame: Buffer): Command {
   throw new MalformedFrame(`Serialization of the header is ${type}, known are 0 (JSON) and 1`);
 }
 
-/** Names each member, because a spread with further members is much slower. */
+/** Lists every field explicitly, because a spread with additional fields is much slower. */
 function commandOf(
   { code, language, version, opaque, flag, remark, fields }: CommandHeader,
   body: Buffer,

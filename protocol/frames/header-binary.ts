@@ -66,7 +66,7 @@ function readFields(bytes: Buffer): WireFields {
 interface Span {
   readonly start: number;
   readonly bytes: number;
-  /** Number of bytes that must follow the span. */
+  /** Number of bytes that must remain after the span. */
   readonly after: number;
 }
 

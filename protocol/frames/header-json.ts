@@ -1,7 +1,7 @@
 /**
- * The JSON header. It is written like Java peers do: members sorted, missing ones left out. Reading
- * also accepts the forms of other clients: any order, missing members, numbers as text and text as
- * numbers.
+ * The JSON header. It is written as Java peers write it: members are sorted, and missing ones are left
+ * out. The reader also accepts what other clients send: any order, missing members, numbers as strings
+ * and strings as numbers.
  */
 
 import { DEPTH_MAX, isTooDeep, type Json, parseLenient, printJson } from '../json/json.ts';
@@ -14,7 +14,7 @@ import {
 } from './command-header.ts';
 import { JAVA, languageCode, languageName } from './language.ts';
 
-/** A header of this length cannot be nested deep enough to fill the stack, so it is not checked. */
+/** A header up to this length cannot overflow the stack, so its nesting depth is not checked. */
 const SHORT_CHARACTERS = 2048;
 
 export function decodeJsonHeader(header: Buffer): CommandHeader {
@@ -71,7 +71,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** A 32-bit member that may be missing or written as text. */
+/** Reads a 32-bit member that may be missing or written as a string. */
 function integer(value: unknown, name: string): number {
   if (value === undefined || value === null) return 0;
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
@@ -109,7 +109,7 @@ function isInexact(value: unknown): boolean {
   return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 }
 
-/** Parses the header's fields again, and keeps the digits of large integers. */
+/** Parses the header's fields again, without rounding large integers. */
 function parseKeepingDigits(text: string): Record<string, unknown> {
   if (isTooDeep(text)) throw tooDeep();
   const json = parseLenient(text);

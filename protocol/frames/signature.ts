@@ -10,9 +10,9 @@ export interface Credentials {
   readonly accessKey: string;
   /** The user's password; empty if a token or a certificate signs the user in. */
   readonly secretKey: string;
-  /** A token of an issuer that the servers trust. It is read for each request. */
+  /** A token from an issuer that the servers trust. The property is read again for each request. */
   readonly securityToken?: string | undefined;
-  /** For a dashboard: the person for whom the user calls, with rules that narrow the user's rights. */
+  /** For a dashboard: the person on whose behalf it calls, and rules that narrow the user's rights. */
   readonly person?: string | undefined;
 }
 
@@ -22,14 +22,14 @@ export const SECURITY_TOKEN = 'SecurityToken';
 /** A proxy names its client in these fields, so that the rules and quotas of that client apply. */
 export const CLIENT_USER = 'gantryClientUser';
 export const CLIENT_ADDRESS = 'gantryClientAddress';
-/** The id of a gRPC client that pulls. It is the same through all proxies. */
+/** The id of a gRPC client that pulls. The id is the same whichever proxy the client uses. */
 export const CLIENT_ID = 'gantryClientId';
-/** A proxy that enforces rules sets this field if only the broker can see the topic. */
+/** Set by a proxy that enforces access rules, if only the broker can tell which topic is accessed. */
 export const ENFORCES_RULES = 'gantryEnforcesRules';
-/** Holds `person` of the credentials. */
+/** The field that carries `Credentials.person`. */
 export const PERSON = 'gantryPerson';
 
-/** What a signed request may have beside the fields of its header. */
+/** The fields that a signed request may have in addition to those of its header. */
 export const ACCESS_FIELDS: readonly string[] = [
   ACCESS_KEY,
   SIGNATURE,
@@ -42,7 +42,7 @@ export const ACCESS_FIELDS: readonly string[] = [
 /** Clients up to 4.9.3 add this field after they have signed. */
 const LATE_FIELD = '_UNIQUE_KEY_QUERY';
 const LATE_FIELD_VERSION_MAX = 399;
-/** Java clients in a zone add these after they have signed. */
+/** Java clients in a zone add these fields after they have signed the request. */
 export const ZONE_FIELDS: readonly string[] = ['__ZONE_NAME', '__ZONE_MODE'];
 
 type Signed = Pick<Command, 'fields' | 'body'>;
@@ -59,7 +59,7 @@ export function signatureOf(
   return createHmac('sha1', secretKey).update(content).update(body).digest('base64');
 }
 
-/** A copy of the request with the signature of `credentials` in place of any other. */
+/** Returns a copy of the request, signed with the credentials. An earlier signature is replaced. */
 export function signed(
   request: Command,
   { accessKey, person, secretKey, securityToken }: Credentials,
@@ -75,12 +75,12 @@ export const SERVER_ROLES = ['broker', 'controller', 'nameserver', 'operator', '
 export type ServerRole = (typeof SERVER_ROLES)[number];
 
 /**
- * The credentials of one role. They are derived from the shared user of the servers, and do not reveal
- * its password. Credentials that already belong to the role are returned unchanged.
+ * Derives the credentials of one server role from the servers' shared user. The result does not reveal
+ * the shared password. Credentials that already belong to the role are returned unchanged.
  */
 export function roleCredentials(shared: Credentials, role: ServerRole): Credentials {
   if (shared.accessKey.endsWith(`@${role}`)) return shared;
-  // SHA-256, so that no signature of a request is ever such a password.
+  // Uses SHA-256, so that no request signature (SHA-1) can ever equal a derived password.
   const secretKey = createHmac('sha256', shared.secretKey).update(role).digest('hex');
   return { accessKey: `${shared.accessKey}@${role}`, secretKey };
 }
@@ -101,7 +101,7 @@ export function isTextSignedWith(text: string, signature: string, secretKey: str
   return isSameSecret(signature.toLowerCase(), expected);
 }
 
-/** Takes constant time, wherever the texts differ. */
+/** Compares in constant time, so that the timing does not reveal where the texts differ. */
 function isSameSecret(given: string, expected: string): boolean {
   const [one, other] = [Buffer.from(given), Buffer.from(expected)];
   return one.length === other.length && timingSafeEqual(one, other);

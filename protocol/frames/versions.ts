@@ -1,4 +1,4 @@
-/** The names of RocketMQ's versions: clients and servers send numbers. */
+/** Converts between the version numbers that clients and servers send and RocketMQ's version names. */
 
 /**
  * The number of the 4.0.0 snapshot. From here on, each minor version has ten patch versions, and each
@@ -19,7 +19,7 @@ export function versionName(version: number): string {
   return `V${major}_${minor}_${release % 10}${isSnapshot ? '_SNAPSHOT' : ''}`;
 }
 
-/** The number of a version such as `5.0.8`; undefined if RocketMQ has none for it. */
+/** The number of a version such as `5.0.8`. Undefined if RocketMQ has no number for that version. */
 export function versionNumber(text: string): number | undefined {
   const digits = /^v?([45])\.(\d)\.(\d)(?!\d)/.exec(text)?.slice(1).join('');
   return digits === undefined ? undefined : FIRST + 2 * (Number(digits) - 400) + 1;

@@ -1,4 +1,4 @@
-/** JSON text of a string, escaped exactly as Java peers do, so that frames can be compared. */
+/** Quotes a string as JSON with exactly the escapes that Java uses, so that frames can be compared. */
 
 const shortEscapes: Readonly<Record<string, string>> = {
   '"': '\\"',

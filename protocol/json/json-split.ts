@@ -1,15 +1,15 @@
 /** Splits a JSON body with a large table into small bodies, without parsing it. */
 
 const [QUOTE, APOSTROPHE, BACKSLASH, COMMA, OPEN, CLOSE] = Buffer.from('"\'\\,{}');
-/** Turns a square bracket into a brace. */
+/** Setting this bit turns a square bracket into a brace. */
 const BRACE_BIT = 0x20;
-/** The depth of the table's entries. */
+/** The nesting depth of the table's entries. */
 const IN_TABLE = 2;
 
 /**
- * Each body but the last has only the member `name`, with entries of at least `partBytes`. The last
- * body has the remaining entries and all other members. The table is only recognized as brokers
- * write it, without white space after its name; otherwise the body stays whole.
+ * Splits the table `name` into several bodies. Each body except the last contains only that table, with
+ * at least `partBytes` of entries. The last body has the remaining entries and all other members. If
+ * white space follows the table's name (brokers write none), the body is not split.
  */
 export function splitTable(bytes: Buffer, name: string, partBytes: number): Generator<Buffer> {
   return split(bytes, Buffer.from(`"${name}":{`), Buffer.from('}}'), partBytes);
@@ -31,7 +31,7 @@ function* split(bytes: Buffer, opening: Buffer, end: Buffer, partBytes: number):
   yield from === start ? bytes : Buffer.concat([bytes.subarray(0, start), bytes.subarray(from)]);
 }
 
-/** The position after `opening` in the outermost object; the end of the bytes if it is not there. */
+/** The position after `opening` in the outermost object, or the end of `bytes` if it is not found. */
 function findTable(bytes: Buffer, opening: Buffer): number {
   let depth = 0;
   for (let at = 0; at < bytes.length; at = skip(bytes, at)) {
@@ -42,7 +42,7 @@ function findTable(bytes: Buffer, opening: Buffer): number {
   return bytes.length;
 }
 
-/** The first comma between entries that is `partBytes` after `from`; -1 if the table ends before. */
+/** Finds the first comma between entries at least `partBytes` after `from`; -1 if there is none. */
 function findCut(bytes: Buffer, from: number, partBytes: number): number {
   let depth = IN_TABLE;
   for (let at = from; at < bytes.length && depth >= IN_TABLE; at = skip(bytes, at)) {

@@ -6,7 +6,7 @@
 const BACKSLASH = 0x5c;
 const U = 0x75;
 
-/** The character that a short escape means, by the byte after the backslash. */
+/** Maps the byte after a backslash to the character that the short escape stands for. */
 const shortEscapes = new Uint8Array(256);
 for (const [name, byte] of Object.entries({
   '"': 0x22,
@@ -21,7 +21,7 @@ for (const [name, byte] of Object.entries({
   shortEscapes[name.charCodeAt(0)] = byte;
 }
 
-/** The value of a hexadecimal digit; 255 for any other byte. */
+/** Maps a byte to its value as a hexadecimal digit, or to 255 if it is not a digit. */
 export const HEX_VALUES: Uint8Array = new Uint8Array(256).fill(255);
 for (let digit = 0; digit < 16; digit++) {
   HEX_VALUES[digit.toString(16).charCodeAt(0)] = digit;
@@ -33,9 +33,9 @@ export function isShortEscape(byte: number): boolean {
 }
 
 /**
- * Writes the text of the string in `source` [start, end) to `target` from `at` on, as UTF-8, and
- * returns the position after it. The result is never longer than the source. A surrogate without
- * its other half becomes U+FFFD, as when a string is encoded.
+ * Unescapes the JSON string in `source[start, end)` and writes it as UTF-8 to `target` at `at`. Returns
+ * the position after the result, which is never longer than the source. A lone surrogate becomes
+ * U+FFFD, as when a JavaScript string is encoded.
  */
 // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
 export function copyUnescaped(
@@ -81,13 +81,13 @@ function hexUnit(source: Buffer, position: number): number {
   );
 }
 
-/** The code point of two escapes; the digits of the first one start at `position`. */
+/** The code point of an escaped surrogate pair. The digits of the first escape start at `position`. */
 function pairAt(source: Buffer, position: number): number {
   const high = hexUnit(source, position) - 0xd800;
   return 0x1_0000 + (high << 10) + (hexUnit(source, position + 6) - 0xdc00);
 }
 
-/** Replaces a unit that is half a surrogate pair, because it is not a character. */
+/** Replaces a lone surrogate with U+FFFD. */
 function wholeUnit(unit: number): number {
   return (unit & 0xf800) === 0xd800 ? 0xfffd : unit;
 }

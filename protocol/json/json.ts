@@ -16,9 +16,9 @@ export interface JsonObject {
 
 /** Deeper nesting is refused: no body needs it, and the parser is recursive. */
 export const DEPTH_MAX = 100;
-/** From this length on, a failed attempt with the built-in parser costs less than it can save. */
+/** From this length on, it pays to try `JSON.parse` first, even though the attempt may fail. */
 const LARGE_CHARACTERS = 1024;
-/** Integers with this many digits are exact as numbers. */
+/** Integers with up to this many digits are exact as JavaScript numbers. */
 const EXACT_DIGITS = 15;
 const PLAIN_MEMBER = { configurable: true, enumerable: true, writable: true };
 
@@ -26,7 +26,7 @@ const PLAIN_MEMBER = { configurable: true, enumerable: true, writable: true };
 export function parseLenient(text: string): Json {
   if (text.length >= LARGE_CHARACTERS && isWithinLimits(text)) {
     try {
-      // Five times as fast, and tables of topics are standard JSON.
+      // `JSON.parse` is five times as fast, and tables of topics are standard JSON.
       return JSON.parse(text) as Json;
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
@@ -36,15 +36,15 @@ export function parseLenient(text: string): Json {
 }
 
 const [QUOTE, BACKSLASH, OPEN, CLOSE] = Buffer.from('"\\{}');
-/** Turns a square bracket into a brace. */
+/** Setting this bit turns a square bracket into a brace. */
 const BRACE_BIT = 0x20;
 
-/** For standard JSON: whether it is nested too deep for recursive code, such as `JSON.stringify`. */
+/** Whether standard JSON is nested too deeply for recursive code, such as `JSON.stringify`. */
 export function isTooDeep(text: string): boolean {
   return !isWithinLimits(text, Number.POSITIVE_INFINITY);
 }
 
-/** For standard JSON: whether its nesting is allowed and all its integers are exact as numbers. */
+/** Whether standard JSON is within the nesting limit and has only integers that are exact numbers. */
 function isWithinLimits(text: string, digitsMax = EXACT_DIGITS): boolean {
   let [depth, digits] = [0, 0];
   for (let at = 0; at < text.length; at++) {
@@ -58,7 +58,7 @@ function isWithinLimits(text: string, digitsMax = EXACT_DIGITS): boolean {
   return true;
 }
 
-/** The position of the quote that matches the one at `start`; at least the length if none does. */
+/** Position of the quote that closes the one at `start`. At least `text.length` if there is none. */
 function closingQuote(text: string, start: number): number {
   const quote = text.charCodeAt(start);
   let at = start + 1;
@@ -117,7 +117,7 @@ class LenientParser {
 
   #key(): string {
     const wasInKey = this.#isInKey;
-    // Each such level would double the backslashes in the text of the key.
+    // Refuses an object key within an object key. Each level would double the key's backslashes.
     if (wasInKey && /[[{]/.test(this.#peek())) throw this.#unexpected('a plain key inside a key');
     this.#isInKey = true;
     const key = this.#value();
@@ -225,7 +225,7 @@ export class Double {
   }
 }
 
-/** A table whose values are only made while it is printed, because there may be very many. */
+/** A table whose values are converted only during printing, because there may be very many. */
 export class PrintedTable {
   readonly #table: ReadonlyMap<string | number | object, unknown>;
   readonly #write: (value: never) => Printable;
@@ -243,7 +243,7 @@ export class PrintedTable {
   }
 }
 
-/** A list whose items are only made while it is printed. */
+/** A list whose items are converted only during printing. */
 export class PrintedList {
   readonly #items: Iterable<unknown>;
   readonly #write: (item: never) => Printable;
@@ -269,7 +269,7 @@ export type Printable =
   | ReadonlyMap<string | number | object, Printable>
   | { readonly [key: string]: Printable };
 
-/** Standard JSON in ASCII with quoted and sorted map keys, in which new clients ask for routes. */
+/** Prints standard JSON in ASCII with quoted, sorted map keys. New clients want routes this way. */
 export function printStrict(value: Printable): string {
   return print(value, strict);
 }
@@ -279,7 +279,7 @@ export function printJson(value: Printable): string {
   return print(value, standard);
 }
 
-/** The format of Java peers, which need it for maps whose keys are objects. */
+/** Prints the format of Java peers, which they need for maps whose keys are objects. */
 export function printLegacy(value: Printable): string {
   return print(value, legacy);
 }
@@ -321,7 +321,7 @@ function print(value: Printable, form: Form): string {
 }
 
 function printDouble(value: number): string {
-  // JSON has no word for infinity.
+  // JSON cannot represent infinity.
   if (!Number.isFinite(value)) return 'null';
   return String(value).replace(/^-?\d+$/, '$&.0');
 }
@@ -339,7 +339,7 @@ function printTable(
 /** Sorts the members, as Java does. */
 function printObject(object: Readonly<Record<string, Printable>>, form: Form): string {
   const names = Object.keys(object);
-  // Most objects already declare their members in this order.
+  // Most objects already declare their members in sorted order.
   if (names.some((name, at) => at > 0 && name < (names[at - 1] as string))) names.sort();
   const texts: string[] = [];
   for (const name of names) {

@@ -29,7 +29,7 @@ const FLAG_AT = 12;
 const BODY_LENGTH_AT = 16;
 const BODY_AT = 20;
 
-/** Walks through the messages of a batch. It creates no object for them. */
+/** Iterates over the messages of a batch without creating objects for them. */
 export class BatchCursor {
   readonly buffer: Buffer;
   flag = 0;
@@ -37,7 +37,7 @@ export class BatchCursor {
   bodyEnd = 0;
   propertiesStart = 0;
   propertiesEnd = 0;
-  /** The messages that were read so far. */
+  /** Number of messages read so far. */
   count = 0;
   readonly view: DataView;
   #position = 0;
@@ -47,7 +47,7 @@ export class BatchCursor {
     this.view = new DataView(batch.buffer, batch.byteOffset, batch.length);
   }
 
-  /** False at the end. Throws `Failure` IllegalMessage, which names the item, if it is not valid. */
+  /** Moves to the next message; false at the end. Throws IllegalMessage, naming an invalid item. */
   next(): boolean {
     const { view } = this;
     const start = this.#position;
@@ -73,7 +73,6 @@ export class BatchCursor {
     return true;
   }
 
-  /** Goes back to before the first message. */
   rewind(): void {
     this.#position = this.count = 0;
   }
@@ -99,7 +98,7 @@ export function decodeBatch(batch: Buffer): BatchItem[] {
   return items;
 }
 
-/** The number of messages in a batch. In a malformed batch, only those before the fault count. */
+/** Counts the messages in a batch. If the batch is malformed, counting stops at the fault. */
 export function countBatch(batch: Buffer): number {
   let count = 0;
   for (let position = 0; position + FIXED_BYTES <= batch.length; count++) {
@@ -111,8 +110,8 @@ export function countBatch(batch: Buffer): number {
 }
 
 /**
- * The messages of a record: all messages of its batch, or else the record itself. They differ only in
- * content and queue offset.
+ * Returns the messages in a batch record, or the record itself if it is not a batch. The messages of a
+ * batch differ only in content and queue offset.
  */
 export function messagesIn(record: DecodedRecord): DecodedRecord[] {
   if ((record.sysFlag & WHOLE_BATCH) !== WHOLE_BATCH) return [record];
@@ -131,7 +130,7 @@ export function encodeBatch(
 ): Buffer {
   let bytes = 0;
   for (const { body, properties } of items) {
-    // An upper limit, which is cheaper than the exact length in UTF-8.
+    // Uses an upper bound, which is cheaper to compute than the exact length in UTF-8.
     bytes +=
       FIXED_BYTES + body.length + properties.length * (typeof properties === 'string' ? 3 : 1);
   }

@@ -5,10 +5,10 @@ import { decompressLz4Frame } from './lz4-frame.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
 const ZLIB_LEVEL = 5;
-/** A body that would become larger is refused. Frames are limited to 16 MiB. */
+/** Maximum size of a decompressed body. For comparison, frames are limited to 16 MiB. */
 export const BODY_BYTES_MAX = 67_108_864;
 
-/** Compresses with zlib; `sysFlag` says so. */
+/** Compresses with zlib, and returns the `sysFlag` bits that mark the body as compressed. */
 export function compress(body: Buffer): { readonly body: Buffer; readonly sysFlag: number } {
   return {
     body: deflateSync(body, { level: ZLIB_LEVEL }),

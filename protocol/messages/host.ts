@@ -1,4 +1,4 @@
-/** An address and port as records and message ids hold them: 4 or 16 bytes, then an i32. */
+/** An IP address and port as stored in records and message ids: 4 or 16 bytes, then an i32. */
 import { hasBytesAt } from '../bytes/copy-compare.ts';
 import { Failure } from '../failures/failures.ts';
 
@@ -12,7 +12,7 @@ export function hostBytes(isIpv6: boolean): 8 | 20 {
   return isIpv6 ? 20 : 8;
 }
 
-/** The address is a copy, because hosts outlive the records they are read from. */
+/** Copies the address, because a host outlives the record that it is read from. */
 export function readHost(buffer: Buffer, position: number, bytes: 8 | 20): Host {
   const address = Buffer.alloc(bytes - 4);
   for (let at = 0; at < address.length; at++) address[at] = buffer[position + at] as number;
@@ -20,7 +20,7 @@ export function readHost(buffer: Buffer, position: number, bytes: 8 | 20): Host 
 }
 
 const KNOWN_HOSTS = 251;
-/** By a hash of port and address. A new host replaces the one in its place. */
+/** A cache of recent hosts, indexed by a hash of port and address. A collision replaces the entry. */
 const knownHosts = Array<Host | undefined>(KNOWN_HOSTS).fill(undefined);
 
 /** Like `readHost`, but reuses the object of a recent host. `view` has the same bytes as the buffer. */
@@ -46,7 +46,7 @@ export function writeHost(buffer: Buffer, { address, port }: Host, position: num
   return buffer.writeInt32BE(port, position + address.length);
 }
 
-/** Text such as `10.0.0.1`, `2001:db8::1` or `::ffff:10.0.0.1` (which is IPv4) as bytes. */
+/** Converts `10.0.0.1`, `2001:db8::1` or `::ffff:10.0.0.1` (which counts as IPv4) to bytes. */
 export function parseIp(text: string): Buffer {
   const address = findIp(text);
   if (address !== undefined) return address;
@@ -56,7 +56,7 @@ export function parseIp(text: string): Buffer {
   );
 }
 
-/** Like `parseIp`; undefined if the text is no address. */
+/** Like `parseIp`, but returns undefined if the text is not an address. */
 export function findIp(text: string): Buffer | undefined {
   const mapped = /^::ffff:(\d[\d.]*)$/i.exec(text);
   const dotted = mapped?.[1] ?? text;
@@ -80,7 +80,7 @@ function findIpv6(text: string): Buffer | undefined {
   return bytes;
 }
 
-/** The address as text, for people and for `ip:port` fields. IPv6 has its shortest form. */
+/** Formats the address for people and for `ip:port` fields. IPv6 is written in its shortest form. */
 export function formatIp(address: Buffer): string {
   if (address.length === 4) return `${address[0]}.${address[1]}.${address[2]}.${address[3]}`;
   const groups = Array.from({ length: 8 }, (_, index) => address.readUInt16BE(index * 2));

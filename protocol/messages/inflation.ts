@@ -1,7 +1,8 @@
 /**
- * The only way in which a server decompresses a message body. A body of 2 kB may become 64 MiB, so all
- * requests of a process wait in a line. After each MiB, even of a failed attempt, the line pauses and
- * other clients are served. Small bodies have their own line, and never wait behind large ones.
+ * Servers decompress message bodies only through this module. A body of 2 kB may grow to 64 MiB, so all
+ * requests of a process wait in a line. After each MiB, the line pauses so that other clients are
+ * served. Failed attempts count too. Small bodies have their own line, and never wait behind large
+ * ones.
  *
  * A caller asks for one body at a time, and releases it before asking for the next. So a line is no
  * longer than the number of running requests.
@@ -17,7 +18,7 @@ interface StoredBody {
   readonly sysFlag: number;
 }
 
-/** A process has one clock, also in a simulation. */
+/** The lines of each process. The clock identifies the process, even in a simulation. */
 const linesByClock = new WeakMap<Clock, { readonly small: Line; readonly large: Line }>();
 
 /** Resolves with the original body, or with the reason why it cannot be decompressed. */
@@ -35,7 +36,7 @@ export async function inflateInTurn(
 
 class Line {
   readonly #clock: Clock;
-  /** The bytes that were read and produced since the last pause. */
+  /** Number of bytes processed since the last pause. */
   #bytes = 0;
   #pause: Promise<void> | undefined;
 
@@ -49,7 +50,7 @@ class Line {
     const result = attempt(stored, bytesMax);
     const madeBytes = result instanceof Error ? bytesMax : result.length;
     this.#bytes += Math.max(stored.body.length, madeBytes);
-    // A request of another client may need many turns, so the pause is as long as the attempt.
+    // Pauses for as long as the attempt took, because another client's request may need many turns.
     if (this.#bytes >= TURN_BYTES) this.#pause = this.#rest(this.#clock.monotonicMs() - startMs);
     return result;
   }

@@ -10,14 +10,14 @@ import { HALF_TOPIC, isDerivedTopic, requireGroupName, SCHEDULE_TOPIC } from './
 
 const LIGHT_PREFIX = '%LMQ%';
 const LITE_PREFIX = `${LIGHT_PREFIX}$`;
-/** RocketMQ uses the name for a folder. */
+/** The length is limited because RocketMQ uses the name as a folder name. */
 export const LIGHT_NAME_BYTES_MAX = 255;
-/** With the longest name of a parent, the queue's name still fits. */
+/** Chosen so that the queue's name fits even if the parent topic has the longest allowed name. */
 export const LITE_TOPIC_BYTES_MAX = 120;
 
 const USUAL_NAME = /^[\w%$-]{1,255}$/;
 
-/** Also applies to groups: a group with such a name needs no settings. */
+/** Whether a queue or group name starts with `%LMQ%`. A group with such a name needs no settings. */
 export function isLightName(name: string): boolean {
   return name.startsWith(LIGHT_PREFIX);
 }
@@ -26,7 +26,7 @@ export function isLiteQueue(name: string): boolean {
   return name.startsWith(LITE_PREFIX);
 }
 
-/** Without `liteTopic`, the prefix of all queues of the parent. */
+/** If `liteTopic` is left out, returns the name prefix of all queues of the parent topic. */
 export function liteQueueOf(parent: string, liteTopic = ''): string {
   return `${LITE_PREFIX}${parent}$${liteTopic}`;
 }
@@ -37,13 +37,13 @@ export function splitLiteQueue(name: string): [parent: string, liteTopic: string
   return end < 0 ? undefined : [name.slice(LITE_PREFIX.length, end), name.slice(end + 1)];
 }
 
-/** False for the topics in which a message only waits, or into which it is copied after a failure. */
+/** False for topics that hold waiting messages, and for retry and dead-letter topics. */
 export function feedsLightQueues(topic: string): boolean {
   const isWaiting = topic === SCHEDULE_TOPIC || topic === HALF_TOPIC;
   return !isWaiting && !isDerivedTopic(topic) && !topic.startsWith('rmq_sys_');
 }
 
-/** What is wrong with the name of a light queue; undefined if nothing is. */
+/** Returns why the name is invalid for a light queue, or undefined if it is valid. */
 export function findLightNameProblem(name: string): string | undefined {
   if (!isLightName(name)) return `it does not begin with ${LIGHT_PREFIX}`;
   if (USUAL_NAME.test(name)) return undefined;
@@ -51,7 +51,7 @@ export function findLightNameProblem(name: string): string | undefined {
   return findTextProblem(name, /[\p{Cc}/,]|@%LMQ%/u);
 }
 
-/** Like `requireGroupName`, but a light group may be named after the id of any device. */
+/** Like `requireGroupName`, but accepts more for a light group, whose name may be any device id. */
 export function requireReaderName(group: string): void {
   if (!isLightName(group)) requireGroupName(group);
   const problem = findTextProblem(group, /\p{Cc}/u);
@@ -75,7 +75,7 @@ function findTextProblem(name: string, forbidden: RegExp): string | undefined {
   return `it has ${bytes} bytes, at most ${LIGHT_NAME_BYTES_MAX} are allowed`;
 }
 
-/** What is wrong with the name of a lite topic; undefined if nothing is. */
+/** Returns why the name is invalid for a lite topic, or undefined if it is valid. */
 export function findLiteTopicProblem(
   name: string,
   bytesMax: number = LITE_TOPIC_BYTES_MAX,

@@ -18,7 +18,7 @@ const DICTIONARY = 0x01;
 const STORED_BLOCK = 0x8000_0000;
 const MATCH_BYTES_MIN = 4;
 
-/** Throws `RangeError` if `frame` is not a frame, is truncated, or has more than `bytesMax`. */
+/** Throws `RangeError` if `frame` is invalid or truncated, or expands to more than `bytesMax`. */
 export function decompressLz4Frame(frame: Buffer, bytesMax: number): Buffer {
   require(frame.length >= 7 && frame.readUInt32LE(0) === MAGIC, 'no LZ4 frame');
   const flags = frame.readUInt8(4);
@@ -40,7 +40,7 @@ export function decompressLz4Frame(frame: Buffer, bytesMax: number): Buffer {
   }
 }
 
-/** Reads sequences of literals and a match; the last sequence has no match. */
+/** Decodes LZ4 sequences. Each has literals and a match, except the last, which has no match. */
 function decompressBlock(block: Buffer, output: Output): void {
   let position = 0;
   const length = (start: number): number => {

@@ -1,7 +1,7 @@
 /**
- * The two ids of a message. The offset id contains where the message is stored (host, port and log
- * offset), so that its broker can be asked for it. The unique key is made by the producer before
- * the send.
+ * The two ids of a message. The offset id says where the message is stored (host, port and log offset),
+ * so that the message can be fetched from its broker. The unique key is created by the producer before
+ * it sends the message.
  */
 import type { Clock, Random } from '../../runtime/mod.ts';
 import { readLong, writeLong } from '../bytes/int64.ts';
@@ -17,7 +17,7 @@ export function offsetMessageId(storeHost: Host, logOffset: number): string {
   return id.toString('hex').toUpperCase();
 }
 
-/** Like `offsetMessageId`, and faster for many ids of one host. */
+/** Like `offsetMessageId`, but faster for many ids of one host. */
 export function offsetMessageIds(storeHost: Host): (logOffset: number) => string {
   let knownHigh = Number.NaN;
   /** The id without its last 32 bits. */
@@ -50,7 +50,7 @@ export function parseOffsetMessageId(id: string): StoredAt {
   return { storeHost: readHost(bytes, 0, host), logOffset: readLong(bytes, host) };
 }
 
-/** No time zone is further from UTC. */
+/** The largest difference between any time zone and UTC. */
 const ZONE_MS = 14 * 3_600_000;
 
 export interface UniqueKeys {
@@ -71,7 +71,7 @@ export function uniqueKeys(
     .toUpperCase();
   let counter = 0;
   let startMs = Number.NaN;
-  /** The key without its counter, for the millisecond `startMs`. */
+  /** The key without its counter, cached for the millisecond `startMs`. */
   let start = '';
   return {
     next() {
@@ -87,8 +87,9 @@ export function uniqueKeys(
 }
 
 /**
- * Whether the time in a unique key may lie in the range, in any time zone. Keys of remoting clients have
- * no month, and those of gRPC clients count seconds since 2021. Undefined for a key of another form.
+ * Whether a unique key may have been created in the given period, in any time zone. Keys of remoting
+ * clients do not contain the month. Keys of gRPC clients count seconds since 2021. Returns undefined
+ * for a key of another format.
  */
 export function mayBeMadeWithin(key: string, fromMs: number, untilMs: number): boolean | undefined {
   const isNear = (madeMs: number): boolean =>
@@ -105,7 +106,6 @@ export function mayBeMadeWithin(key: string, fromMs: number, untilMs: number): b
   }
 }
 
-/** Four digits. */
 function hex16(value: number): string {
   return String.fromCharCode(
     digit(value >> 12),

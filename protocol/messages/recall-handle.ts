@@ -13,7 +13,7 @@ export interface RecallHandle {
 }
 
 const BASE64 = /^[\w-]+={0,2}$/;
-/** For these characters both alphabets of Base64 give the same result. */
+/** For these characters, standard and URL-safe Base64 give the same result. */
 const USUAL = /^[\w %-]*$/;
 
 export function encodeHandle({ topic, brokerName, timeMs, uniqueKey }: RecallHandle): string {
@@ -25,7 +25,7 @@ export function encodeHandle({ topic, brokerName, timeMs, uniqueKey }: RecallHan
 export function decodeHandle(handle: string): RecallHandle {
   const text = BASE64.test(handle) ? Buffer.from(handle, 'base64url').toString() : '';
   const [version, topic, brokerName, time, ...rest] = text.split(' ');
-  // A key that an application has chosen may contain blanks.
+  // A key that an application has chosen may contain spaces.
   const uniqueKey = rest.join(' ');
   if (version !== 'v1' || !topic || !brokerName || !time || !uniqueKey) {
     throw new Failure(
@@ -36,15 +36,15 @@ export function decodeHandle(handle: string): RecallHandle {
   return { topic, brokerName, timeMs: /^\d{1,15}$/.test(time) ? Number(time) : 0, uniqueKey };
 }
 
-/** Names the message that a recall takes back. */
+/** The key that identifies the message to be recalled. */
 export function recallKey(topic: string, uniqueKey: string): string {
   return `${topic}+${uniqueKey}`;
 }
 
 /**
- * The `recallKey` for TIMER_DEL_UNIQKEY of a message to `topic`. RocketMQ 5.3.3 writes the topic
- * into that property, 5.5.1 only the unique key. A producer can set it too, so it never names a
- * message of another topic.
+ * Converts the property TIMER_DEL_UNIQKEY of a message for `topic` to a `recallKey`. RocketMQ 5.3.3
+ * includes the topic in the property; 5.5.1 writes only the unique key. A producer can set the property
+ * too, so the result never refers to a message of another topic.
  */
 export function readRecallKey(topic: string, property: string): string {
   return property.startsWith(`${topic}+`) ? property : recallKey(topic, property);

@@ -6,10 +6,10 @@
 import { Failure } from '../failures/failures.ts';
 import { isRetryTopic, popRetryTopic, popRetryTopicV1 } from './topic-names.ts';
 
-/** The revive queue in the handles of ordered pops, which have no checkpoint. */
+/** The revive queue id in the handles of ordered pops, which have no checkpoint. */
 export const ORDERED_REVIVE_QUEUE = 999;
 
-/** Where a message was popped from. 0: the topic itself; 1, 2: its retry topic of that version. */
+/** Where a message was popped from: 0 is the topic itself, 1 and 2 are the v1 and v2 retry topics. */
 export type RetryFlag = 0 | 1 | 2;
 
 export interface PopHandle {
@@ -55,12 +55,12 @@ export function parsePopHandle(text: string): PopHandle {
   };
 }
 
-/** Undefined if the text is no handle. */
+/** Like `parsePopHandle`, but returns undefined if the text is not a handle. */
 export function findPopHandle(text = ''): PopHandle | undefined {
   return text.length <= HANDLE_LENGTH_MAX && HANDLE.test(text) ? parsePopHandle(text) : undefined;
 }
 
-/** The topic that really holds a message which `group` has received under the name `topic`. */
+/** The topic that stores a message which `group` received as a message of `topic`. */
 export function realTopicOf(topic: string, group: string, retry: RetryFlag): string {
   if (retry === 0 || isRetryTopic(topic)) return topic;
   return retry === 1 ? popRetryTopicV1(group, topic) : popRetryTopic(group, topic);

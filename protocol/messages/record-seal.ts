@@ -22,19 +22,18 @@ const NAME_LAST = Buffer.from(PROPERTY.CRC32).readInt32BE(4);
 const TWO_24 = 0x100_0000;
 const ZERO = 0x30;
 
-/** `none`: the record has no seal, or one that was copied from another record. */
+/** `none` means that the record has no seal, or a seal that was copied from another record. */
 export type SealState = 'none' | 'whole' | 'broken';
 
-/** A record from `start` to `end` of its buffer. One object can be reused for all. */
+/** Reads and writes the seal of the record in `buffer[start, end)`. The object can be reused. */
 export class RecordSeal implements ViewedBuffer {
   buffer: Buffer = Buffer.alloc(0);
   view: DataView = viewOf(this.buffer);
   start = 0;
   end = 0;
 
-  /** Points this object to another record. */
   at(buffer: Buffer, view: DataView, start: number, end: number): this {
-    // To store a reference to a young object costs more than to compare it.
+    // Assigns only on a change: storing a reference to a young object is slower than comparing it.
     if (buffer !== this.buffer) this.buffer = buffer;
     if (view !== this.view) this.view = view;
     this.start = start;
@@ -42,7 +41,7 @@ export class RecordSeal implements ViewedBuffer {
     return this;
   }
 
-  /** Fills the record's last bytes. `crc` is the CRC of the record's bytes before `from`. */
+  /** Writes the seal into the record's last bytes. `crc` is the CRC of the bytes before `from`. */
   write(logOffset: number, headerSum: number, crc = 0, from: number = this.start): void {
     const { end, view } = this;
     writePlace(view, end - BACK.place, logOffset);
@@ -60,7 +59,7 @@ export class RecordSeal implements ViewedBuffer {
     view.setUint8(end - 1, PROPERTY_SEPARATOR);
   }
 
-  /** Call it only if the properties have room for a seal. */
+  /** Verifies the seal. Call this only if the properties are long enough to contain a seal. */
   check(logOffset: number): SealState {
     const { buffer, end, start, view } = this;
     const stated = this.#readCrc();
@@ -69,7 +68,7 @@ export class RecordSeal implements ViewedBuffer {
       return stated === crc32(buffer, start, end - BACK.name) ? 'whole' : 'broken';
     }
     if (stated < 0) return 'none';
-    // If the checksum fits with the right log offset, the stored log offset is damaged.
+    // If the CRC matches once the right log offset is put in, the seal's log offset is damaged.
     const before = extendCrc(0, view, start, end - BACK.place);
     const place = sealStartOf(logOffset);
     const placed = extendCrc(before, viewOf(place), 0, place.length);
@@ -89,13 +88,13 @@ export class RecordSeal implements ViewedBuffer {
     );
   }
 
-  /** Without a part of the CRC's name, the bytes are a user's text that only looks like a log offset. */
+  /** Whether half of the name `__CRC32#` is intact. If not, the bytes are user data, not a seal. */
   #hasPartOfName(): boolean {
     const at = this.end - BACK.name;
     return this.view.getInt32(at) === NAME_FIRST || this.view.getInt32(at + 4) === NAME_LAST;
   }
 
-  /** -1 if the record does not end with RocketMQ's property. */
+  /** Reads the stored CRC. Returns -1 if the record does not end with RocketMQ's CRC property. */
   #readCrc(): number {
     const { end, view } = this;
     const isProperty =
@@ -139,7 +138,7 @@ function writePlace(view: DataView, at: number, logOffset: number): void {
   view.setUint16(at + 4, twoCharacters((logOffset / TWO_24) | 0));
 }
 
-/** The low 12 bits, as characters from `?` to `~`. */
+/** Encodes the low 12 bits as two characters from `?` to `~`. */
 function twoCharacters(bits: number): number {
   return (((bits & 0xfc0) << 2) | (bits & 0x3f)) + 0x3f3f;
 }

@@ -29,7 +29,7 @@ import { type Host, hostBytes, readKnownHost, writeHost } from './host.ts';
 import { endsWithSeal, SEAL_BYTES } from './record-seal.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
-/** Positions in a record. Those from `storeTimestamp` on are valid if both hosts are IPv4. */
+/** Byte positions in a record. From `storeTimestamp` on, they hold only if both hosts are IPv4. */
 export const RECORD = {
   size: 0,
   magic: 4,
@@ -49,16 +49,16 @@ export const RECORD = {
   body: 88,
 } as const;
 
-/** Size of a record without body, topic and properties; IPv4 hosts, one-byte topic length. */
+/** Size of a record with empty body, topic and properties, IPv4 hosts and a one-byte topic length. */
 export const RECORD_BYTES_MIN = 91;
-/** Number of bytes that an IPv6 host needs more than an IPv4 host. */
+/** Number of extra bytes that an IPv6 host takes, compared with an IPv4 host. */
 export const IPV6_BYTES_MORE = 12;
 
-/** Topic length in one byte. */
+/** Marks a record whose topic length takes one byte. */
 export const MAGIC_V1 = 0xdaa3_20a7 | 0;
-/** Topic length in two bytes, for topics longer than 127 bytes. */
+/** Marks a record whose topic length takes two bytes, for topics longer than 127 bytes. */
 export const MAGIC_V2 = 0xdaa3_20ab | 0;
-/** Fills the rest of a segment if the next record does not fit. */
+/** Marks a blank record, which fills the rest of a segment if the next record does not fit. */
 export const MAGIC_BLANK = 0xcbd4_3194 | 0;
 
 const NOTHING = Buffer.alloc(0);
@@ -85,14 +85,13 @@ export interface StoredMessage {
   /** As stored, possibly compressed. After decoding, a view of the record. */
   readonly body: Buffer;
   readonly topic: string;
-  /** `parseProperties` reads these bytes. After decoding, a view of the record without its seal. */
+  /** Encoded; see `parseProperties`. After decoding, this is a view that excludes the seal. */
   readonly properties: Buffer;
 }
 
 export interface DecodedRecord extends StoredMessage {
-  /** Size of the record in bytes. */
   readonly size: number;
-  /** As stored; the reader has to check it. */
+  /** The stored CRC. Decoding does not verify it. */
   readonly bodyCrc: number;
 }
 
@@ -120,8 +119,8 @@ export function decodeRecord(buffer: Buffer, position = 0): DecodedRecord {
 }
 
 /**
- * Decodes each field of a record when it is asked for. One view can be reused for all records. A
- * spread does not copy its fields: use `decodeRecord` for that.
+ * A view of a record that decodes each field on access. One view can be reused for all records. The
+ * spread operator does not copy its fields, so use `decodeRecord` to get a plain object.
  */
 export class RecordView implements DecodedRecord {
   size = 0;
@@ -230,7 +229,7 @@ export class RecordView implements DecodedRecord {
     return this.#bytes.toString('utf8', this.#topicStart, this.propertiesStart - 2);
   }
 
-  /** Faster than a comparison with `topic`; `name` must be ASCII. */
+  /** Faster than `view.topic === name`. `name` must be ASCII. */
   hasTopic(name: string): boolean {
     return (
       this.propertiesStart - 2 - this.#topicStart === name.length &&
@@ -242,7 +241,7 @@ export class RecordView implements DecodedRecord {
     return this.#bytes.subarray(this.propertiesStart, this.propertiesEnd);
   }
 
-  /** Reads a length of `width` bytes; returns the position after that many further bytes. */
+  /** Skips a field with a length prefix of `width` bytes, and returns the position after the field. */
   #endOfSpan(position: number, width: 1 | 2 | 4): number {
     const start = position + width;
     const end = this.#start + this.size;
@@ -272,7 +271,7 @@ export function* decodeRecords(buffer: Buffer): Generator<DecodedRecord> {
   }
 }
 
-/** False at the end of consecutive records, and at an incomplete record. */
+/** Whether a complete record fits between `position` and the end of the buffer. */
 export function hasRoomForRecord(buffer: Buffer, position: number): boolean {
   const room = buffer.length - position;
   return room >= RECORD_BYTES_MIN && readInt(buffer, position) <= room;
@@ -321,7 +320,7 @@ function withHostBits({ bornHost, storeHost, sysFlag }: StoredMessage): number {
   return (sysFlag & ~(SYS_FLAG.bornHostIpv6 | SYS_FLAG.storeHostIpv6)) | born | stored;
 }
 
-/** Ends a segment that has `bytes` left: readers continue in the next segment. */
+/** Makes the blank record that fills the last `bytes` of a segment. Readers skip to the next one. */
 export function blankRecord(bytes: number): Buffer {
   assert(bytes >= BLANK_BYTES_MIN, `at least ${BLANK_BYTES_MIN} bytes for a blank record`);
   const blank = Buffer.allocUnsafe(BLANK_BYTES_MIN);

@@ -9,7 +9,7 @@ export const INDEX_TYPE = { key: 'K', id: 'U', tag: 'T' } as const;
 
 /** The last message of a page. */
 export interface LastKey {
-  /** The start of the hour in which it was stored. */
+  /** The start of the hour in which the message was stored. */
   readonly hourMs: number;
   readonly messageId: string;
   readonly logOffset: number;

@@ -1,11 +1,11 @@
 /**
  * A tag expression selects messages by their tag. It is `*` or empty for all messages, or tags
- * separated by `||`. Blanks around a tag do not count.
+ * separated by `||`. Spaces around a tag are ignored.
  */
 
 /**
- * The tags that the expression names, in its order; none if it selects all messages. Undefined if
- * it has only separators. A `*` beside a separator is a tag like any other, as in RocketMQ.
+ * Returns the tags of the expression in order, or an empty list if it selects all messages. Returns
+ * undefined if it has only separators. As in RocketMQ, a `*` next to a separator is an ordinary tag.
  */
 export function parseTagExpression(expression: string): string[] | undefined {
   const trimmed = expression.trim();

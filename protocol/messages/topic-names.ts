@@ -2,7 +2,7 @@
 import { Failure } from '../failures/failures.ts';
 
 const TOPIC_LENGTH_MAX = 127;
-/** Limit for topics that are created for a group. */
+/** Maximum length of the name of a retry or dead-letter topic. */
 const DERIVED_TOPIC_LENGTH_MAX = 255;
 const GROUP_LENGTH_MAX = 255;
 
@@ -65,7 +65,7 @@ const closedTopics: ReadonlySet<string> = new Set([
   OFFSET_MOVED_TOPIC,
 ]);
 
-/** Tools read queues in this group. */
+/** The consumer group that tools use to read queues. */
 export const TOOLS_GROUP = 'TOOLS_CONSUMER';
 /** Groups that exist on every broker. */
 export const systemGroups: readonly string[] = [
@@ -98,12 +98,12 @@ export function popRetryTopicV1(group: string, topic: string): string {
   return `${RETRY_PREFIX}${group}_${topic}`;
 }
 
-/** The group that a retry topic belongs to, unless `retryOwnersAmong` finds other groups. */
+/** The group in a retry topic's name. `retryOwnersAmong` may find that other groups own the topic. */
 export function namedGroupOf(retries: string): string {
   return retries.slice(RETRY_PREFIX.length).split('+', 1)[0] ?? '';
 }
 
-/** The readers of a retry topic that own it, because they fit its name. Other readers are tools. */
+/** The groups among `readers` that own the retry topic, judging by its name. The others are tools. */
 export function retryOwnersAmong(retries: string, readers: Iterable<string>): string[] {
   const named = namedGroupOf(retries);
   return [...readers].filter(
@@ -111,7 +111,7 @@ export function retryOwnersAmong(retries: string, readers: Iterable<string>): st
   );
 }
 
-/** The groups whose messages are in a retry topic; never empty. `readers` have offsets in the topic. */
+/** The groups that own a retry topic; never empty. `readers` are the groups with offsets in it. */
 export function groupsOfRetries(retries: string, readers: Iterable<string>): string[] {
   const owners = retryOwnersAmong(retries, readers);
   return owners.length > 0 ? owners : [namedGroupOf(retries)];
@@ -146,7 +146,7 @@ export function isSystemTopic(topic: string): boolean {
   return systemTopicSet.has(topic) || topic.startsWith(SYSTEM_PREFIX);
 }
 
-/** The records of these topics are a broker's own state. No request returns or copies them. */
+/** Whether the topic holds a broker's internal state. No request returns or copies its records. */
 export function isJournalTopic(topic: string): boolean {
   return journalTopics.includes(topic);
 }
@@ -155,18 +155,16 @@ export function isSystemGroup(group: string): boolean {
   return systemGroupSet.has(group) || group.startsWith(SYSTEM_GROUP_PREFIX);
 }
 
-/** Whether producers may send to the topic. */
 export function isOpenToProducers(topic: string): boolean {
   return !closedTopics.has(topic);
 }
 
-/** Throws `Failure` InvalidParameter, which says what is wrong and what would be right. */
+/** Throws `Failure` InvalidParameter for an invalid name. The message explains the naming rules. */
 export function requireTopicName(topic: string): void {
   const lengthMax = isDerivedTopic(topic) ? DERIVED_TOPIC_LENGTH_MAX : TOPIC_LENGTH_MAX;
   requireName('topic', topic, lengthMax);
 }
 
-/** Like `requireTopicName`, for a group. */
 export function requireGroupName(group: string): void {
   requireName('group', group, GROUP_LENGTH_MAX);
 }

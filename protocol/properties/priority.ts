@@ -4,7 +4,7 @@ import { PROPERTY } from './property-names.ts';
 
 export const PRIORITY_MAX = 2 ** 31 - 1;
 
-/** As in RocketMQ, anything but a whole number from 0 to `PRIORITY_MAX` is no priority. */
+/** As in RocketMQ, a value that is not an integer from 0 to `PRIORITY_MAX` means "no priority". */
 export function priorityOf(properties: PropertyLookup): number | undefined {
   const text = properties.get(PROPERTY.PRIORITY);
   if (text === undefined || !/^\+?\d+$/.test(text)) return undefined;

@@ -10,7 +10,7 @@ export const PROPERTY_SEPARATOR = 2;
 /** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
 export const ESCAPED_SEPARATOR_BYTES = 6;
 
-/** The largest length that fits the 16 bits in a record. */
+/** The largest length that fits into the 16-bit length field of a record. */
 export const PROPERTIES_BYTES_MAX = 32_767;
 
 export type Properties = ReadonlyMap<string, string>;
@@ -56,7 +56,7 @@ export function hasAnyProperty(
   return false;
 }
 
-/** Position of the first separator of either kind, or `end`. */
+/** Position of the first name separator or property separator, or `end`. */
 export function findNameEnd(view: DataView, start: number, end: number): number {
   let at = findLowByte(view, start, end);
   while (at < end && view.getUint8(at) === 0) at = findLowByte(view, at + 1, end);
@@ -75,7 +75,7 @@ export function findLowByte(view: DataView, start: number, end: number): number 
   let at = start;
   for (; at + 4 <= end; at += 4) {
     const word = view.getInt32(at, true);
-    // The first such byte borrows in the subtraction, which sets its high bit.
+    // The first byte below 3 borrows in the subtraction, which sets its high bit.
     const marks = (word - 0x0303_0303) & ~word & 0x8080_8080;
     if (marks !== 0) return at + 3 - (Math.clz32(marks ^ (marks - 1)) >> 3);
   }

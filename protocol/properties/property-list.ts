@@ -1,10 +1,10 @@
 /**
- * Reads and changes a message's properties in their encoded form, for code that needs a few of them
- * for very many messages. It gives the same answers as the map of `parseProperties`. The names that
- * it is asked for must be ASCII.
+ * Reads and changes a message's properties in their encoded form, for code that needs a few properties
+ * of very many messages. The results are the same as with the map from `parseProperties`. Property
+ * names passed to the methods must be ASCII.
  *
- * One list can be reused for all messages, and is fastest then. Successive messages mostly differ
- * only inside a few values, so all positions and the other texts stay valid (ADR 10).
+ * Reusing one list for all messages is fastest. Successive messages mostly differ only inside a few
+ * values, so all positions and the unchanged strings stay valid (ADR 10).
  */
 
 import { areSame, copyShort, encodeName } from '../bytes/copy-compare.ts';
@@ -23,7 +23,7 @@ import {
   parseProperties,
 } from './properties.ts';
 
-/** What both a map and a list of properties can answer. */
+/** The methods that a property map and a `PropertyList` have in common. */
 export type PropertyLookup = Pick<Properties, 'get' | 'has'>;
 
 const NOTHING = Buffer.alloc(0);
@@ -34,7 +34,7 @@ const UTF8_BYTES_PER_UNIT = 3;
 const WORD_BYTES = 4;
 const DOUBLE_BYTES = 8;
 
-/** A property's positions in the list's memory, and its texts once they were needed. */
+/** A property's positions in the list's memory. Its name and value are decoded on first use. */
 class Item {
   start = 0;
   nameEnd = 0;
@@ -48,7 +48,7 @@ class Item {
 export class PropertyList implements PropertyLookup {
   #memory: Buffer = NOTHING;
   #view: DataView = NO_VIEW;
-  /** The last result of `bytes`. */
+  /** The cached result of `bytes()`. */
   #encoded: Buffer = NOTHING;
   #unescaped: Buffer = NOTHING;
   readonly #items: Item[] = [];
@@ -57,9 +57,9 @@ export class PropertyList implements PropertyLookup {
   /** `#count` and `#end` before `set` appended anything. */
   #readCount = 0;
   #readEnd = 0;
-  /** The items from `#count` up to here were appended to the last message and are still in memory. */
+  /** Items from `#count` up to this index were appended to the previous message and can be reused. */
   #intactCount = 0;
-  /** A bit for each key, so that most searches for an absent name end at once. */
+  /** One bit for each key that is present, so that most searches for an absent name end at once. */
   #keyBits = 0;
   readonly #views = new ViewCache();
   readonly #values = new TextCache();
@@ -69,7 +69,7 @@ export class PropertyList implements PropertyLookup {
     return new PropertyList().read(Buffer.from(formatProperties(properties)));
   }
 
-  /** Replaces the content by a copy of these bytes. */
+  /** Replaces the list's content with a copy of `buffer[start, end)`. */
   read(buffer: Buffer, start = 0, end: number = buffer.length): this {
     const isAlike = end - start === this.#readEnd && this.#update(this.#views.of(buffer), start);
     if (!isAlike) this.#parse(buffer, start, end);
@@ -128,7 +128,7 @@ export class PropertyList implements PropertyLookup {
     return this;
   }
 
-  /** Closes the gap by moving the other items, in place. */
+  /** Removes the property in place, by moving the other items to close the gap. */
   delete(name: string): void {
     const found = this.#indexOf(name);
     if (found < 0) return;
@@ -155,7 +155,7 @@ export class PropertyList implements PropertyLookup {
     this.#end = this.#readEnd = end;
   }
 
-  /** Copies the values that differ from the last message; returns false if anything else differs. */
+  /** Copies the values that differ from the previous message. False if anything else differs. */
   #update(source: DataView, start: number): boolean {
     const view = this.#view;
     const end = this.#readEnd;
@@ -176,7 +176,7 @@ export class PropertyList implements PropertyLookup {
 
   #parse(buffer: Buffer, start: number, sourceEnd: number): void {
     const end = sourceEnd - start;
-    // Memory that is larger than the properties of any record is not kept.
+    // Releases the memory if it is larger than the properties of any record can be.
     if (this.#memory.length > PROPERTIES_BYTES_MAX + EXTRA_BYTES) {
       this.#memory = NOTHING;
       this.#items.length = 0;
@@ -261,7 +261,6 @@ export class PropertyList implements PropertyLookup {
     this.read(Buffer.from(formatProperties(properties)));
   }
 
-  /** Makes the memory large enough, and keeps its content. */
   #reserve(bytes: number): void {
     if (this.#memory.length >= bytes) return;
     const larger = Buffer.allocUnsafe(bytes + EXTRA_BYTES);
@@ -272,7 +271,7 @@ export class PropertyList implements PropertyLookup {
   }
 }
 
-/** The first position in `own[from, end)` that differs from `other` at position + `shift`, or `end`. */
+/** The first position `i` in [from, end) at which `own[i]` and `other[i + shift]` differ, or `end`. */
 // oxlint-disable-next-line eslint/max-params -- two spans; an object would be allocated
 function findDifference(
   own: DataView,
@@ -284,7 +283,7 @@ function findDifference(
   let at = from;
   for (; at + DOUBLE_BYTES <= end; at += DOUBLE_BYTES) {
     const double = own.getFloat64(at, true);
-    // 0 equals -0, whose bytes differ.
+    // Also stops at 0, because 0 equals -0 although their bytes differ.
     if (double !== other.getFloat64(shift + at, true) || double === 0) break;
   }
   while (at + WORD_BYTES <= end && own.getInt32(at, true) === other.getInt32(shift + at, true)) {
@@ -294,7 +293,7 @@ function findDifference(
   return at;
 }
 
-/** Different names seldom have the same key: many names begin alike, but few end alike. */
+/** A cheap hash of a name. It uses the last byte, because many names begin alike but few end alike. */
 function keyOf(length: number, lastByte: number): number {
   return (length << 8) | lastByte;
 }

@@ -62,42 +62,42 @@ export const PROPERTY = {
   TIMER_ROLL_MS: 'GANTRY_TIMER_ROLL_MS',
   TIMER_OUT_MS: 'TIMER_OUT_MS',
   TIMER_DELETE_UNIQUE_KEY: 'TIMER_DEL_UNIQKEY',
-  /** Not in RocketMQ: a recall has two messages, and the message with this mark is not counted. */
+  /** Not in RocketMQ: a recall stores two messages. This marks the one that is not counted. */
   RECALL_REPEATED: 'GANTRY_RECALL_REPEATED',
   TIMER_DELAY_LEVEL: 'TIMER_DELAY_LEVEL',
   DEAD_LETTER_ORIGIN_TOPIC: 'DLQ_ORIGIN_TOPIC',
   DEAD_LETTER_ORIGIN_MESSAGE_ID: 'DLQ_ORIGIN_MESSAGE_ID',
   /** Not in RocketMQ: a client, not a broker, has put the message into a retry or dead-letter topic. */
   ORIGIN_UNCHECKED: 'GANTRY_ORIGIN_UNCHECKED',
-  /** Not in RocketMQ: the user that has sent a half message, and its tenant. A commit removes both. */
+  /** Not in RocketMQ: the user and the tenant that sent a half message. A commit removes both. */
   OWNER: 'GANTRY_OWNER',
   OWNER_TENANT: 'GANTRY_OWNER_TENANT',
-  /** Not in RocketMQ: the tenant that has sent a message to a topic that is not its own. */
+  /** Not in RocketMQ: the sender's tenant, if the topic does not belong to that tenant. */
   SENDER_TENANT: 'GANTRY_SENDER_TENANT',
   /** Not in RocketMQ: resent by a former primary site. The value begins with the first store time. */
   RESENT: 'GANTRY_RESENT',
   CRC32: '__CRC32#',
-  /** Not in RocketMQ: with the value `true`, a message that is sent again is stored once. */
+  /** Not in RocketMQ: if `true`, the message is stored only once, even if it is sent again. */
   IDEMPOTENT: '__IDEMPOTENT',
-  /** Not in RocketMQ: with the value `true`, a message of a compacted topic deletes its key. */
+  /** Not in RocketMQ: if `true`, the message deletes its key from a compacted topic. */
   TOMBSTONE: '__TOMBSTONE',
   /** Prefix of properties that the client sets on received messages; never stored. */
   TRANSIENT_PREFIX: '__RMQ.TRANSIENT.',
 } as const;
 
-/** The ways in which a producer names the time of a delivery. */
+/** The properties with which a producer can set the delivery time. */
 export const TIME_PROPERTIES: readonly string[] = [
   PROPERTY.TIMER_DELIVER_MS,
   PROPERTY.TIMER_DELAY_SECONDS,
   PROPERTY.TIMER_DELAY_MS,
 ];
 
-/** `TIME_PROPERTIES` and the delay level. */
 export const DELAY_PROPERTIES: readonly string[] = [PROPERTY.DELAY, ...TIME_PROPERTIES];
 
 /**
- * These properties say where a retry or a dead letter came from. In any other topic a producer has set
- * them, so a broker drops them when it copies a message from such a topic for a group.
+ * These properties say where a retry or a dead letter came from. In an ordinary topic, only a producer
+ * can have set them. So a broker drops them when it copies a message from an ordinary topic for a
+ * group.
  */
 export const ORIGIN_PROPERTIES: readonly string[] = [
   PROPERTY.RETRY_TOPIC,
@@ -131,12 +131,12 @@ const reserved: ReadonlySet<string> = new Set(
   Object.values(PROPERTY).filter((name) => !notReserved.has(name)),
 );
 
-/** Whether clients refuse `name` as the name of a user's property. */
+/** Whether clients refuse `name` as the name of a user-defined property. */
 export function isReservedProperty(name: string): boolean {
   return reserved.has(name);
 }
 
-/** A set of property names that is searched by bytes. Comparing the length rules out most names. */
+/** A set of property names that is searched by raw bytes. The names are grouped by length. */
 export class PropertyNames {
   readonly #byLength: Buffer[][] = [];
 

@@ -1,7 +1,7 @@
 /**
- * Remembers how the last properties were unescaped. If the next ones differ only in the bytes of a
- * few values, each byte is copied the same way, and everything found in them is at the same
- * position.
+ * Remembers how the previous message's properties were unescaped. If the next properties differ only in
+ * the bytes of a few values, they can be copied with the same steps. Everything that was found in them
+ * is then at the same position.
  */
 
 import { ByteTemplate, isPlain } from '../bytes/byte-template.ts';
@@ -67,8 +67,8 @@ export class EscapedScanCache {
   }
 
   /**
-   * Called after new properties in [start, end) were copied to `at` and parsed, with the result
-   * `facts`. Remembers the properties if that saves time.
+   * Call this after the properties in [start, end) were copied to `at` and parsed into `facts`.
+   * Remembers the properties if that is likely to save time.
    */
   // oxlint-disable-next-line eslint/max-params -- as above
   remember(
@@ -90,8 +90,8 @@ export class EscapedScanCache {
   }
 
   /**
-   * Records where each byte goes, and which bytes may differ next time: those of values that the
-   * store does not evaluate.
+   * Records the target position of each byte, and which bytes may differ next time. Only values that
+   * the store does not evaluate may differ.
    */
   #plan(source: DataView, start: number, end: number): void {
     let to = 0;
@@ -124,7 +124,7 @@ export class EscapedScanCache {
     }
   }
 
-  /** The last word ends where the run ends, so it may overlap the word before. */
+  /** Plans the copy of a range of bytes. The last word may overlap the word before it. */
   #planRun(from: number, to: number, bytes: number): void {
     if (bytes < WORD_BYTES) {
       for (let byte = 0; byte < bytes; byte++) {
@@ -152,7 +152,6 @@ const evaluated = [PROPERTY.WAIT, PROPERTY.DELAY, PROPERTY.IDEMPOTENT].map((name
   return Buffer.from(name);
 });
 
-/** Whether the name in [start, end) is in `evaluated`. */
 function isEvaluated(source: DataView, start: number, end: number): boolean {
   return evaluated.some(
     (name) =>
@@ -182,7 +181,7 @@ export class PlainScanCache {
     return true;
   }
 
-  /** Called after [start, end) was parsed, with the result `facts`. Remembers them if that saves time. */
+  /** Call this after [start, end) was parsed into `facts`. Remembers the result if that saves time. */
   // oxlint-disable-next-line eslint/max-params -- as above
   remember(
     facts: ScannedProperties,

@@ -1,10 +1,10 @@
 /**
- * Finds, in one pass over a record's properties, those that the store needs: tags, keys, the unique
- * key, the sharding key, the delay level, light queues, the trace context, and whether the sender
- * waits or may send the message again.
+ * Finds the properties that the store needs, in one pass: tags, keys, the unique key, the sharding key,
+ * the delay level, light queues, the trace context, and whether the sender waits or may send the
+ * message again.
  *
- * Follows RocketMQ's decoder: the last separator may be missing, items without a name
- * or a value are ignored, and of several items with the same name the last one wins.
+ * It behaves like RocketMQ's decoder: the last separator may be missing, and items without a name or a
+ * value are ignored. If several items have the same name, the last one wins.
  */
 import { hasBytesAt } from '../bytes/copy-compare.ts';
 import { ViewCache, type ViewedBuffer } from '../bytes/data-view.ts';
@@ -45,7 +45,7 @@ export class PropertyScan extends ScannedProperties {
   readonly #views = new ViewCache();
   readonly #scannedViews = new ViewCache();
   readonly #cache = new EscapedScanCache();
-  /** Chosen by length, because messages alternate with the broker's copies of them. */
+  /** The cache is chosen by length, because original messages alternate with the broker's copies. */
   readonly #plainCaches = Array<PlainScanCache | undefined>(PLAIN_CACHES).fill(undefined);
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
@@ -71,9 +71,9 @@ export class PropertyScan extends ScannedProperties {
   }
 
   /**
-   * `run` and `copyUnescaped` in one pass over the properties of a JSON header, as clients write
-   * them: only the separators are escaped. Returns where they end in `target`, or -1 if there are
-   * other escapes; then call the two functions one after the other.
+   * Does the work of `copyUnescaped` and `run` in one pass, for properties in a JSON header. Only the
+   * separators may be escaped, which is how clients write them. Returns the end position in `target`,
+   * or -1 if there are other escapes. In that case, call the two functions one after the other.
    */
   // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
   copyUnescaped(
@@ -185,7 +185,7 @@ export class PropertyScan extends ScannedProperties {
     }
   }
 
-  /** `traceparent` has priority, wherever it is among the properties. */
+  /** Whether this property holds the trace context. `traceparent` wins, whatever the order. */
   #isContext(buffer: Buffer, start: number, length: number): boolean {
     if (length === PARENT.length) return hasBytesAt(PARENT, buffer, start);
     if (length !== CONTEXT.length || !hasBytesAt(CONTEXT, buffer, start)) return false;
@@ -208,8 +208,8 @@ export class PropertyScan extends ScannedProperties {
 }
 
 /**
- * Whether one of the four bytes is a backslash. Only such a byte becomes 0, which causes a borrow
- * in the subtraction.
+ * Whether one of the four bytes is a backslash. The XOR turns only a backslash into 0, and a 0 causes a
+ * borrow in the subtraction.
  */
 function hasBackslash(word: number): boolean {
   const difference = word ^ 0x5c5c_5c5c;

@@ -9,13 +9,12 @@ export class ScannedProperties {
   keysEnd = 0;
   uniqueKeyStart = 0;
   uniqueKeyEnd = 0;
-  /** The trace context. */
   traceStart = 0;
   traceEnd = 0;
-  /** 0 if there is none. */
+  /** 0 if the message has no delay level. */
   delayLevel = 0;
   waits = true;
-  /** Whether the sender asks that the message is stored once, however often it is sent. */
+  /** Whether the sender asks to store the message only once, even if it is sent several times. */
   isIdempotent = false;
   /** Whether the message has a sharding key: messages with the same key are consumed in order. */
   isSharded = false;
@@ -36,7 +35,7 @@ export class ScannedProperties {
     this.isReserved = false;
   }
 
-  /** Copies `facts` and moves all its positions by `by` bytes. */
+  /** Copies `facts` and adds `by` to all positions. */
   take(facts: ScannedProperties, by: number): void {
     this.tagsStart = facts.tagsStart + by;
     this.tagsEnd = facts.tagsEnd + by;

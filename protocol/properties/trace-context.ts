@@ -15,16 +15,15 @@ export interface TraceContext {
 }
 
 export const CONTEXT_LENGTH = 55;
-/** A later version may add fields. */
+/** Allows additional fields at the end, because a later version of the format may add some. */
 const FORM =
   /^(?!ff|00.{54})[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-[\da-f]{2}(?:-|$)/;
-/** The last seven bytes of a trace id are random. This is the span of their first digits. */
+/** Position of the first digits of the trace id's random part (its last seven bytes). */
 const RANDOM = { start: 21, digits: 7 };
 
 const DIGITS = new Uint8Array(256);
 for (let digit = 0; digit < 16; digit++) DIGITS[digit.toString(16).charCodeAt(0)] = digit;
 
-/** Undefined if `text` is not valid. */
 export function parseContext(text: string): TraceContext | undefined {
   const [, traceId, spanId] = FORM.exec(text) ?? [];
   return traceId === undefined || spanId === undefined ? undefined : { traceId, spanId };

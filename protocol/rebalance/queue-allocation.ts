@@ -1,13 +1,13 @@
 /**
- * Queue allocation: how a rebalance divides the queues of a topic among the consumers of a group,
- * by RocketMQ's rules. Either each consumer computes its own share, or it asks a broker. All must
- * come to the same result, so they use queues and client ids in the same order. Pure.
+ * Queue allocation: how a rebalance divides the queues of a topic among the consumers of a group, by
+ * RocketMQ's rules. Each consumer either computes its own share or asks a broker. All must get the same
+ * result, so they sort queues and client ids in the same way. The functions are pure.
  */
 
 import type { MessageQueue, RequestModeSetting } from '../bodies/mod.ts';
 import { javaHash } from '../bytes/hash.ts';
 
-/** The queues of the consumer at `place` among `count` consumers. */
+/** Returns the queues for the consumer with the index `place` among `count` consumers. */
 type Strategy = (queues: readonly MessageQueue[], place: number, count: number) => MessageQueue[];
 
 const strategies: ReadonlyMap<string, Strategy> = new Map([
@@ -20,7 +20,7 @@ export interface AllocationRequest extends Pick<RequestModeSetting, 'mode' | 'po
   readonly strategyName: string;
 }
 
-/** The share that the member `own` computes for itself (AVG); none if it is not among `members`. */
+/** The queues of the member `own` under the strategy AVG. Empty if `own` is not in `members`. */
 export function averageShare(
   queues: readonly MessageQueue[],
   members: readonly string[],
@@ -31,8 +31,8 @@ export function averageShare(
 }
 
 /**
- * The share that a broker gives to a consumer. `queues` are sorted. Undefined if it cannot be
- * decided: the consumer then keeps its queues.
+ * Returns the queues that a broker assigns to a consumer. `queues` must be sorted. Returns undefined if
+ * the broker cannot decide. The consumer then keeps its queues.
  */
 export function allocateQueues(
   queues: readonly MessageQueue[],
@@ -57,7 +57,7 @@ export function allocateQueues(
   ).flat();
 }
 
-/** The lengths of the runs differ by at most one; the longer ones come first. */
+/** Gives each consumer a block of queues. Block sizes differ by at most one, larger blocks first. */
 function consecutiveRun(
   queues: readonly MessageQueue[],
   place: number,
@@ -79,7 +79,7 @@ function compareQueues(left: MessageQueue, right: MessageQueue): number {
   return left.queueId - right.queueId;
 }
 
-/** The index that RocketMQ chooses for a message group or a lite topic among `queues` sorted queues. */
+/** The index of the queue that RocketMQ picks for a message group or lite topic. Queues are sorted. */
 export function queueIndexOf(key: string, queues: number): number {
   return jumpHash(javaHash(key), queues);
 }

@@ -47,7 +47,9 @@ export const accessRequests = {
     actions: ['get'],
     request: header({
       username: text,
-      /** Only in Gantry: a password that the broker cannot read is withheld, and is no error. */
+      /**
+       * Only in Gantry: if the broker cannot read a password, it omits the password instead of failing.
+       */
       mayWithhold: optional(flag),
     }),
     response: nothing,
@@ -144,9 +146,9 @@ export const accessRequests = {
     request: header({
       askedBy: text,
       clusterName: text,
-      /** From the last answer of `process`. If the version is current, the answer lists no groups. */
+      /** The version in the last answer from `process`. If it is current, the answer lists no groups. */
       groupsVersion: optional(long),
-      /** Absent if the caller's version has no encryption at rest. */
+      /** Absent if the caller's version does not support encryption at rest. */
       knowsKeys: optional(flag),
       nonce: text,
       position: long,

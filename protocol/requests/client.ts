@@ -1,4 +1,4 @@
-/** Requests of a server to a client, on the client's own connection. */
+/** Requests that a server sends to a client, over the connection that the client has opened. */
 import * as bodies from '../bodies/mod.ts';
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';

@@ -1,4 +1,4 @@
-/** Requests of clients to a broker about themselves: heartbeats, offsets, locks, assignments. */
+/** Requests from clients to a broker about the clients' heartbeats, offsets, locks and assignments. */
 import { boundary, flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';

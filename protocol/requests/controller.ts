@@ -5,7 +5,7 @@ import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { brokerHeartbeat, groupSafety, nothing } from './shared-fields.ts';
 
-/** Only in Gantry: the remark of a broker's request that a controller shall pass on to the leader. */
+/** Only in Gantry: a broker sets this remark to have a controller relay the request to the leader. */
 export const FOR_LEADER = 'for the leader';
 
 const servedBy = ['controller'] as const;
@@ -58,7 +58,7 @@ export const controllerRequests = {
       brokerId: optional(long),
       designateElect: optional(flag),
       invokeTime: optional(long),
-      /** Only in Gantry: the process that asks, and the master epoch that it knows. */
+      /** Only in Gantry: the id of the calling process, and the master epoch that the caller knows. */
       startId: optional(text),
       masterEpoch: optional(int),
     }),
@@ -86,13 +86,15 @@ export const controllerRequests = {
     servedBy,
     request: header({
       brokerName: optional(text),
-      /** Only in Gantry: the caller. It is refused unless it is the registered process of this id. */
+      /**
+       * Only in Gantry: identifies the caller. Only the process registered for `brokerId` is accepted.
+       */
       brokerId: optional(long),
       startId: optional(text),
       /** Only in Gantry: asks for the highest generation among the other groups of the cluster. */
       withGeneration: optional(flag),
     }),
-    /** `replicaCount`, only in Gantry: the brokers with an id. */
+    /** `replicaCount` exists only in Gantry. It is the number of brokers that have an id. */
     response: header({ ...master, replicaCount: optional(int), generation: optional(int) }),
   },
   CONTROLLER_GET_METADATA_INFO: {
@@ -108,9 +110,9 @@ export const controllerRequests = {
       peers: optional(text),
       /** Only in Gantry. */
       term: optional(long),
-      /** Whether this controller knows `FOR_LEADER`. */
+      /** Whether this controller supports `FOR_LEADER`. */
       passesOn: optional(flag),
-      /** Whether its elections take `laggingMax` into account. */
+      /** Whether this controller takes `laggingMax` into account in elections. */
       canFence: optional(flag),
     }),
   },

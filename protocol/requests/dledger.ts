@@ -1,4 +1,4 @@
-/** Requests to the port that a broker of a DLedger group has in `dLegerPeers`. */
+/** Requests to a broker of a DLedger group, on the port that is listed in `dLegerPeers`. */
 import { int, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';

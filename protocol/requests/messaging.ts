@@ -4,7 +4,7 @@ import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { addressed, nothing, sentMessage, topicAddressed } from './shared-fields.ts';
 
-/** Both broker ports, and the proxy, which forwards. */
+/** Served on both ports of a broker, and by the proxy, which forwards the request. */
 const anywhere = ['broker', 'fast', 'proxy'] as const;
 const pulling = ['broker', 'proxy'] as const;
 
@@ -16,7 +16,7 @@ const message = {
 
 const sendV1 = header({ ...message, ...topicAddressed });
 
-/** The same fields with one-letter keys. */
+/** The fields of a send, with one-letter keys. */
 const sendV2 = header({
   producerGroup: keyed('a', message.producerGroup),
   topic: keyed('b', message.topic),

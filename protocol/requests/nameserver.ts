@@ -7,7 +7,6 @@ import { brokerHeartbeat, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['nameserver'] as const;
 
-/** The identity of a broker. */
 const broker = { brokerName: text, brokerAddr: text, clusterName: text, brokerId: long };
 const kvKey = { namespace: text, key: text };
 
@@ -55,11 +54,13 @@ export const nameServerRequests = {
       isPart: optional(flag),
       /** Only in Gantry: the topics that the group no longer has, separated by commas. */
       deletedTopics: optional(text),
-      /** Only in Gantry, from a standby: where the other site serves this group. */
+      /** Only in Gantry, sent by a standby: the address at which the other site serves this group. */
       primaryAddr: optional(text),
-      /** The other site does not answer or is far ahead, so it may have another master or more topics. */
+      /** The other site is unreachable or far ahead, so it may have another master or more topics. */
       isPrimaryGuessed: optional(flag),
-      /** Only in Gantry, with two sites. The groups that the other site serves are separated by commas. */
+      /**
+       * Only in Gantry, for two sites. `otherSiteGroups` lists that site's served groups, with commas.
+       */
       siteName: optional(text),
       otherSiteAddr: optional(text),
       otherSiteGroups: optional(text),

@@ -13,14 +13,17 @@ const haAddresses = header({
   masterAddress: optional(text),
   /** Only in Gantry. The group of the broker that calls. */
   brokerName: optional(text),
-  /** Only in Gantry. The master's start time; whether the slave follows and has passed on its progress. */
+  /**
+   * Only in Gantry. `startMs` is the master's start time. `isHandedOver` says whether the slave follows
+   * the master and has sent its progress.
+   */
   startMs: optional(long),
   isHandedOver: optional(flag),
   /** Only in Gantry. The slave does not follow, because it has messages that the master has lost. */
   hasOnlyCopy: optional(flag),
 });
 
-/** Requests whose whole content is in the body, or that have none. */
+/** Common part of the requests that have no header fields. */
 const bare = { servedBy, request: nothing, response: nothing } as const;
 
 export const operationRequests = {
@@ -226,9 +229,9 @@ export const operationRequests = {
     doc: 'Sizes, rates, members and lag of all topics and groups, in pages, for dashboards.',
     servedBy,
     actions: ['get'],
-    /** Without a cursor, the first page. */
+    /** Leave out `cursor` to get the first page. */
     request: header({ cursor: optional(text) }),
-    /** The cursor of the next page, which can be used once. The last page has none. */
+    /** The cursor for the next page. It can be used only once, and is absent on the last page. */
     response: header({ cursor: optional(text) }),
     responseBody: { decode: bodies.decodeSummaryPage },
   },
@@ -249,36 +252,38 @@ export const operationRequests = {
     }),
     response: header({
       minOffset: optional(long),
-      /** If the master has written a snapshot: its first offset in the journal, and its end in the log. */
+      /**
+       * If the master has written a snapshot: its first journal offset, and the log offset of its end.
+       */
       snapshotOffset: optional(long),
       snapshotEnd: optional(long),
-      /** A power cut may have removed acknowledged messages from the master: the slave must keep them. */
+      /** The master may have lost acknowledged messages in a power cut, so the slave must keep them. */
       mayLackTail: optional(flag),
-      /** The master lacks its first files or its tables, so no replica may replace its own log. */
+      /** The master lacks its first files or its tables, so replicas must not replace their own logs. */
       isFeeding: optional(flag),
-      /** A configured master answers senders only when slaves have the message. */
+      /** Whether a configured master answers senders only after slaves have the message. */
       isSync: optional(flag),
       /** For the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),
       /** The master has compacted topics: a replica with an empty log must copy them first. */
       hasCompacted: optional(flag),
-      /** When a configured master started. */
+      /** The start time of a configured master. */
       startMs: optional(long),
-      /** The remaining fields are for two sites. A standby does not write, but passes a log on. */
+      /** The remaining fields are for two sites. A standby takes no sends and only relays the log. */
       isStandby: optional(flag),
       /** Whether the standby is receiving the log of the primary now. */
       isCopying: optional(flag),
       generation: optional(int),
       /** The generation of the last epoch in the log; absent for the first generation. */
       logGeneration: optional(int),
-      /** Confirmed records from before this epoch were given up if the master lacks them. */
+      /** If the master lacks confirmed records from before this epoch, their loss has been accepted. */
       lossEpoch: optional(int),
-      /** The broker has given up its log from this offset on, to follow the other site. */
+      /** The broker has dropped its log from this offset on, to follow the other site. */
       cutOffset: optional(long),
       /** The time of the record at `minOffset`. */
       minOffsetMs: optional(long),
-      /** The messages that this site has last missed as the standby. */
+      /** The most recent range of messages that this site missed while it was the standby. */
       missedFromMs: optional(long),
       missedUntilMs: optional(long),
       missedBytes: optional(long),
@@ -293,7 +298,7 @@ export const operationRequests = {
     onlyFrom: 'broker',
     actions: ['update'],
     request: header({ startMs: long, journalOffset: long }),
-    /** If `startMs` differs from the request's, the master has taken nothing. */
+    /** If `startMs` differs from the value in the request, the master has ignored the progress. */
     response: header({ startMs: long }),
   },
   /** Only in Gantry. */
@@ -344,7 +349,7 @@ export const operationRequests = {
   },
 } as const satisfies RequestTable;
 
-/** Requests to a process with several brokers. Here the codes 25 and 26 mean the process's settings. */
+/** Requests to a broker container. Codes 25 and 26 refer to the settings of the container. */
 export const containerRequests = {
   UPDATE_BROKER_CONFIG: operationRequests.UPDATE_BROKER_CONFIG,
   GET_BROKER_CONFIG: operationRequests.GET_BROKER_CONFIG,

@@ -5,7 +5,7 @@
 import type { Described, HeaderCodec } from '../codecs/header.ts';
 import type { ResponseCodeName } from '../failures/response-codes.ts';
 
-/** The actions that access control checks; any one of a row's actions is sufficient. */
+/** The actions that access control checks. A caller needs only one of the actions of a request. */
 export type Action = 'pub' | 'sub' | 'create' | 'update' | 'delete' | 'get' | 'list';
 
 /**
@@ -27,13 +27,16 @@ export interface RequestRow {
   readonly code: number;
   readonly doc: string;
   readonly servedBy: readonly Server[];
-  /** Checked for each topic and group in the header, or for the cluster if there are none. Absent: open to all. */
+  /**
+   * Checked for each topic and group in the header, or for the cluster if the header names none. If
+   * absent, everybody may send the request.
+   */
   readonly actions?: readonly Action[];
   /** Only servers of this role may send the request. Even an administrator may not. */
   readonly onlyFrom?: 'broker' | 'controller';
   /** A tenant's administrators may send the request too. The handler limits them to their tenant. */
   readonly isForTenants?: boolean;
-  /** Servers send the request to each other all the time, so the audit log leaves it out. */
+  /** Servers send this request to each other all the time, so it is not written to the audit log. */
   readonly isRoutine?: boolean;
   /** The sender never wants an answer. */
   readonly oneway?: boolean;
@@ -44,7 +47,7 @@ export interface RequestRow {
   readonly responseBody?: { decode(bytes: Buffer): unknown };
   /** The response codes that mean "not found". `SUCCESS` means "not found" only without a body. */
   readonly whenAbsent?: readonly ResponseCodeName[];
-  /** For a request that takes the server longer than others. */
+  /** Set for a request that needs a longer timeout than the default. */
   readonly timeoutMs?: number;
 }
 
@@ -54,7 +57,7 @@ export type RequestName<T extends RequestTable> = Extract<keyof T, string>;
 export type RequestHeader<T extends RequestTable, N extends keyof T> = Described<T[N]['request']>;
 export type ResponseHeader<T extends RequestTable, N extends keyof T> = Described<T[N]['response']>;
 
-/** The names of a table by their codes. */
+/** Maps the request codes of a table to the request names. */
 export function namesByCode<T extends RequestTable>(table: T): ReadonlyMap<number, RequestName<T>> {
   const names = Object.keys(table) as RequestName<T>[];
   return new Map(names.map((name) => [table[name]?.code ?? 0, name]));

@@ -1,8 +1,8 @@
-/** Fields that many requests share; combined with a spread, not by inheritance. */
+/** Fields that many requests share. Requests include them with the spread operator. */
 import { flag, int, int64, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 
-/** Fields of requests to a broker: the broker's name, and the namespace of the names. */
+/** Fields of requests to a broker: the broker's name, and the namespace of topics and groups. */
 export const addressed = {
   bname: optional(text),
   ns: optional(text),
@@ -10,10 +10,9 @@ export const addressed = {
   oway: optional(flag),
 };
 
-/** Fields of requests about a topic. `lo` false: the queue id is physical, not a static topic's. */
+/** Fields of requests about a topic. If `lo` is false, the queue id is physical, not logical. */
 export const topicAddressed = { ...addressed, lo: optional(flag) };
 
-/** A header without fields. */
 export const nothing = header({});
 
 /** Only in Gantry: a slave asks for the entries that changed after an earlier answer. */
@@ -30,25 +29,28 @@ export const brokerHeartbeat = header({
   confirmOffset: optional(long),
   heartbeatTimeoutMills: optional(long),
   electionPriority: optional(int),
-  /** The remaining fields are only in Gantry. A random name of the process, new at each start. */
+  /** The remaining fields are only in Gantry. `startId` is a random id of the broker's process. */
   startId: optional(text),
   /** One of `logStates`. */
   logState: optional(text),
-  /** The real state, if `logState` only warns that the master may not have waited for this broker. */
+  /**
+   * The real state of the log. Set if `logState` says `mayLackTail` only to warn that the master may
+   * not have waited for this broker.
+   */
   ownLogState: optional(text),
-  /** The copies that the broker needs as a master to acknowledge; 0 if it waits for no replica. */
+  /** Number of copies that this broker, as master, needs to acknowledge a send. 0 if it never waits. */
   requiredCopies: optional(int),
   /** The newest master epoch that the broker has heard of. */
   masterEpoch: optional(int),
   isMaster: optional(flag),
-  /** The epoch of the SyncStateSet, as this process has last heard it. */
+  /** The epoch of the SyncStateSet that this process last heard of. */
   setEpoch: optional(int),
   /** The newest SyncStateSet epoch heard from the controllers, and the master epoch at that time. */
   seenSetEpoch: optional(int),
   seenMasterEpoch: optional(int),
-  /** Whether the broker still lacks a table, so that another broker would serve sooner. */
+  /** Whether the broker still lacks a metadata table, so that another broker could serve sooner. */
   isInstalling: optional(flag),
-  /** If the master epoch is lower, the master is elected again with at least this epoch. */
+  /** If the master epoch is below this value, the master is elected again with at least this epoch. */
   minEpoch: optional(int),
   siteName: optional(text),
 });
@@ -63,10 +65,10 @@ export const brokerHeartbeat = header({
 export const logStates = ['complete', 'restarted', 'mayLackTail'] as const;
 export type LogState = (typeof logStates)[number];
 
-/** Controllers without a history skip at least this many epochs: a stopped broker may have used them. */
+/** Controllers without a history skip this many epochs or more. A stopped broker may have used them. */
 export const UNKNOWN_EPOCHS = 1000;
 
-/** Only in Gantry: what controllers say about a group besides its master and its SyncStateSet. */
+/** Only in Gantry: what controllers report about a group, in addition to master and SyncStateSet. */
 export const groupSafety = {
   /** Only the process with this `startId` may act as the master. */
   masterStartId: optional(text),
@@ -74,9 +76,9 @@ export const groupSafety = {
   requiredCopies: optional(int),
   /** The number of electable brokers that may lack a confirmed record. */
   laggingMax: optional(int),
-  /** Whether brokers outside the SyncStateSet can be elected. The master then confirms nothing. */
+  /** Whether brokers outside the SyncStateSet can be elected. If so, the master confirms nothing. */
   hasEligibleReplicas: optional(flag),
-  /** A person wants the master to hand over to this broker. */
+  /** The id of the broker to which an operator wants the master to hand over. */
   successorId: optional(long),
   /** Whether consumers may have read messages that the master lacks. */
   mayLackTail: optional(flag),
@@ -85,8 +87,8 @@ export const groupSafety = {
 };
 
 /**
- * The fields of a message as a producer sends it. Its group is not a resource: a client that may
- * publish to the topic may send.
+ * The fields of a message as a producer sends it. Access to the producer group is not checked: the
+ * right to publish to the topic is enough.
  */
 export const sentMessage = {
   producerGroup: text,

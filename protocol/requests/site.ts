@@ -1,4 +1,4 @@
-/** Only in Gantry: requests between two sites, and those that change which one is the primary. */
+/** Only in Gantry: requests between two sites, and requests that change the primary site. */
 import * as bodies from '../bodies/mod.ts';
 import { flag, int, long, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
@@ -7,15 +7,17 @@ import { nothing } from './shared-fields.ts';
 
 const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing } as const;
 const betweenSites = { ...bare, isRoutine: true, onlyFrom: 'broker', actions: ['update'] } as const;
-/** A change names the site's present generation, so a late or repeated request changes nothing. */
+/** These requests name the site's current generation, so a late or repeated one changes nothing. */
 const change = {
   ...bare,
   actions: ['update'],
   request: header({ generation: int }),
-  /** A change includes an election, and replicas that connect again. */
+  /** Leaves time for an election, and for the replicas to reconnect. */
   timeoutMs: 8000,
 } as const;
-/** The lists show message keys and user names, so the right to read the cluster is not enough. */
+/**
+ * These requests need `update`, not just `get`, because the answers show message keys and user names.
+ */
 const lost = { ...bare, actions: ['update'] } as const;
 const tail = { epoch: int, from: long, end: long };
 const paged = { ...lost, response: header({ next: long }) };

@@ -1,13 +1,13 @@
 /**
- * Remembers the last JSON header. The next header is recognized if it differs only in some bytes of
- * values, which is usual for requests of one client and one topic. Then the positions found in the
- * remembered header are valid for the new one too, with a constant shift.
+ * Remembers the last JSON header. The next header matches if it differs only in some bytes of its
+ * values, which is usual for requests of one client to one topic. The positions found in the remembered
+ * header are then valid for the new header too, with a constant shift.
  */
 
 import { ByteTemplate, isPlain } from '../bytes/byte-template.ts';
 import type { ScannedFields } from './scanned-fields.ts';
 
-/** Longer headers are always read in full. A token takes one or two KiB. */
+/** Longer headers are not cached. An access token alone takes one or two KiB. */
 const HEADER_BYTES_MAX = 4096;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -37,12 +37,12 @@ export class HeaderCache {
     return this.#template.matches(view, start, end) && this.#readOpaque(view, start);
   }
 
-  /** Forgets the remembered header, because another one replaces the positions found in it. */
+  /** Call this when a new header overwrites the positions that were found in the remembered header. */
   forget(): void {
     this.#template.forget();
   }
 
-  /** Offers the header at [start, end), which was not recognized and has now been read in full. */
+  /** May remember the header at [start, end), which did not match and has just been parsed. */
   remember(header: ReadHeader, view: DataView, start: number, end: number): void {
     const { opaqueStart, opaqueEnd } = header;
     if (!this.#template.shouldStore(end - start) || opaqueStart === opaqueEnd) return;
@@ -59,7 +59,7 @@ export class HeaderCache {
     this.#opaqueEnd = opaqueEnd - start;
   }
 
-  /** Marks the bytes of a text that may differ: all plain bytes outside escapes. */
+  /** Marks the bytes of a string that may differ next time: all plain bytes outside escapes. */
   #freeText(view: DataView, start: number, from: number, to: number): void {
     for (let at = from; at < to; ) {
       const byte = view.getUint8(at);
@@ -72,9 +72,7 @@ export class HeaderCache {
     }
   }
 
-  /**
-   * Returns false for bytes that are not digits, numbers beyond an int32, and bad JSON like 007.
-   */
+  /** Parses `opaque`. Returns false for non-digits, numbers beyond int32, and bad JSON such as 007. */
   #readOpaque(view: DataView, start: number): boolean {
     const first = start + this.#opaqueStart;
     const end = start + this.#opaqueEnd;

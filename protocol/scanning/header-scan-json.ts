@@ -25,7 +25,7 @@ const U = 0x75;
 const OPEN = 0x7b;
 const CLOSE = 0x7d;
 
-/** Whole numbers with up to this many digits are exact and print as they were written. */
+/** Integers with up to this many digits are exact, and print exactly as they were written. */
 const DIGITS_MAX = 15;
 
 const UNSUPPORTED = -1;
@@ -41,10 +41,10 @@ interface JsonHeader extends ScannedFields {
   flag: number;
 }
 
-/** Facts about the last string; `stringEnd` sets them. */
+/** Flags that describe the last string. `stringEnd` sets them. */
 const ESCAPED = 1;
 let stringFacts = 0;
-/** 1 if a text in the header has bytes beyond ASCII. */
+/** 1 if a string in the header has non-ASCII bytes. */
 let headerHasMore = 0;
 /** The last number that `numberEnd` read. */
 let numberValue = 0;
@@ -82,19 +82,19 @@ export function scanJsonHeader(scan: JsonHeader, b: Buffer, start: number, end: 
   return p === end && isText(b, start, end);
 }
 
-/** Invalid UTF-8 is decoded as U+FFFD, which a span cannot express. */
+/** Whether the header is valid UTF-8. Invalid bytes decode to U+FFFD, which a span cannot express. */
 function isText(b: Buffer, start: number, end: number): boolean {
   return headerHasMore === 0 || isUtf8(b.subarray(start, end));
 }
 
-/** In a request of a Java client, this text follows the fields, except for two numbers. */
+/** In a Java client's request, these constant texts and two numbers follow `extFields`. */
 const BEFORE_OPAQUE = Buffer.from(',"flag":0,"language":"JAVA","opaque":');
 const BEFORE_VERSION = Buffer.from(',"serializeTypeCurrentRPC":"JSON","version":');
 
 /**
- * The end of the header if it continues with `BEFORE_OPAQUE` at `p`. This shortcut applies to most
- * requests of most clients and saves a fifth of the time. If it does not apply, the loop reads the rest
- * again.
+ * A shortcut for headers that continue with `BEFORE_OPAQUE` at `p`. Returns the end of the header. It
+ * applies to most requests of most clients, and saves a fifth of the time. If it does not apply, the
+ * general loop parses the rest.
  */
 function javaRestEnd(scan: JsonHeader, b: Buffer, p: number, end: number): number {
   const opaqueAt = matchEnd(b, p, BEFORE_OPAQUE);
@@ -121,7 +121,7 @@ function matchEnd(b: Buffer, start: number, pattern: Buffer): number {
   return start + length;
 }
 
-/** Members of the header. The low bits are the length of the name. */
+/** Ids of the header's members. The low four bits of an id are the length of the member's name. */
 const NAME_BYTES = 15;
 const OTHER = 0;
 const CODE = 4;
@@ -147,12 +147,12 @@ function word(letters: string): number {
   return Buffer.from(letters).readInt32BE(0);
 }
 
-/** The shortest member has a key of one letter. Reading four letters then stays before `end`. */
+/** Size of the shortest member (a one-letter key). Reading four letters stays within this size. */
 const SHORT_MEMBER_BYTES = 6;
-/** The shortest member with a name of more than four letters, `"opaque":1}`. */
+/** Size of the shortest member whose name has more than four letters: `"opaque":1}`. */
 const LONG_MEMBER_BYTES = 11;
 
-/** The member that begins at `p`. Compares whole words, because keys are half of the header. */
+/** Identifies the member at `p`. Compares four bytes at a time, because keys are half the header. */
 function memberAt(b: Buffer, p: number, end: number): number {
   if (end - p < SHORT_MEMBER_BYTES || b[p] !== QUOTE) return OTHER;
   const first = int32(b, p + 1);
@@ -189,7 +189,7 @@ function int32(b: Buffer, p: number): number {
   );
 }
 
-/** The end of the value at `p` of a header member. */
+/** Parses the value of a header member at `p`, and returns the position after the value. */
 // oxlint-disable-next-line eslint/max-params -- positions are passed on, not kept
 function memberEnd(scan: JsonHeader, b: Buffer, member: number, p: number, end: number): number {
   if (member === EXT_FIELDS) return b[p] === OPEN ? fieldsEnd(scan, b, p, end) : UNSUPPORTED;
@@ -221,7 +221,7 @@ function setNumber(scan: JsonHeader, member: number, start: number, end: number)
 function setOpaque(scan: JsonHeader, value: number, start: number, end: number): void {
   scan.opaque = value;
   scan.opaqueStart = start;
-  // `HeaderCache` does not read the digits of negative numbers again.
+  // Leaves the range empty for a negative number, which `HeaderCache` cannot parse.
   scan.opaqueEnd = value < 0 ? start : end;
 }
 
@@ -235,9 +235,9 @@ function languageAt(b: Buffer, start: number, end: number): number {
 }
 
 /**
- * The end of the object of fields that opens at `open`. Nearly all bytes of a header are in it, so
- * the code is one loop: split into functions, it takes twice as long. Only white space and numbers
- * need calls.
+ * Parses the `extFields` object that begins at `open`, and returns its end. Nearly all bytes of a
+ * header are in this object, so the code is one loop. Split into functions, it takes twice as long.
+ * Only white space and numbers need calls.
  */
 // oxlint-disable-next-line eslint/complexity -- see above
 function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): number {
@@ -258,7 +258,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
       p += 3;
     } else {
       while (p < end && isPlain((byte = b[p] as number))) p++;
-      // Any other byte also ends the loop. The scan does not support such a key.
+      // A byte that is not plain also ends the loop. The scan does not support such a key.
       if (byte !== QUOTE) p = keyEndAt(b, keyStart - 1, end);
       if (p < 0) return UNSUPPORTED;
       keyStarts[index] = keyStart;
@@ -303,7 +303,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
   return UNSUPPORTED;
 }
 
-/** Whether the escape at `p` is a separator between properties, of which every message has many. */
+/** Whether the escape at `p` is a property separator. Every message has many of these escapes. */
 function isSeparatorAt(b: Buffer, p: number): boolean {
   return (
     b[p + 1] === U &&
@@ -314,14 +314,14 @@ function isSeparatorAt(b: Buffer, p: number): boolean {
   );
 }
 
-/** The closing quote of the key whose opening quote is at `p`. */
+/** Position of the closing quote of the key whose opening quote is at `p`. */
 function keyEndAt(b: Buffer, p: number, end: number): number {
   if (p >= end || b[p] !== QUOTE) return UNSUPPORTED;
   const keyEnd = stringEnd(b, p + 1, end);
   return (stringFacts & ESCAPED) === 0 ? keyEnd : UNSUPPORTED;
 }
 
-/** The closing quote of the string that starts at `start`; sets `stringFacts`. */
+/** Position of the closing quote of the string that starts at `start`. Sets `stringFacts`. */
 function stringEnd(b: Buffer, start: number, end: number): number {
   let p = start;
   stringFacts = 0;
@@ -334,7 +334,7 @@ function stringEnd(b: Buffer, start: number, end: number): number {
   return UNSUPPORTED;
 }
 
-/** The end of the byte or escape at `p`, which is not a plain byte. */
+/** Returns the position after the escape or non-plain byte at `p`. */
 function specialEnd(b: Buffer, p: number, end: number): number {
   const byte = b[p] as number;
   if (byte === BACKSLASH) {
@@ -377,7 +377,7 @@ function numberEnd(b: Buffer, start: number, end: number): number {
   // 007 is not valid JSON, and -0 would be printed as 0.
   if (b[first] === ZERO && (digits > 1 || first !== start)) return UNSUPPORTED;
   numberValue = first === start ? value : -value;
-  // The next byte must end the number: the caller accepts only a comma or a brace.
+  // The caller checks that the number ends here: it accepts only a comma or a brace next.
   return p;
 }
 

@@ -112,12 +112,12 @@ export class HeaderScan extends ScannedFields {
   }
 }
 
-/** A power of two. */
+/** Must be a power of two. */
 const SCANS = 32;
 
 /**
- * A scan remembers one header, but a server gets sends, pulls and commits of many clients in turn.
- * Similar headers have the same length, so the length chooses the scan.
+ * A pool of scans. Each scan remembers one header, but a server gets sends, pulls and commits of many
+ * clients in turn. Similar headers have the same length, so the length selects the scan.
  */
 export class HeaderScans {
   readonly #scans = Array<HeaderScan | undefined>(SCANS).fill(undefined);

@@ -13,9 +13,9 @@ export class NamedFields {
   readonly #names: readonly string[];
   readonly #encoded: readonly DataView[];
   readonly #views = new ViewCache();
-  /** The last index of each name's field, by the name's position in the list. */
+  /** For each name, the index that its field had in the previous header. */
   readonly #guesses: Int32Array;
-  /** The index of each name's field, by the name's position in the list; -1 if there is none. */
+  /** For each name, the index of its field in the header, or -1 if the field is missing. */
   readonly indexes: Int32Array;
   readonly #texts = new TextCache();
   /** The header for which `indexes` is valid. */
@@ -29,7 +29,7 @@ export class NamedFields {
     this.indexes = new Int32Array(names.length);
   }
 
-  /** Returns false if the header has other fields or duplicates; `indexes` is then invalid. */
+  /** Fills `indexes`. Returns false, with `indexes` invalid, for unknown or duplicate fields. */
   find(scan: ScannedFields, buffer: Buffer): boolean {
     if (scan === this.#scan && scan.layout === this.#layout) return true;
     const names = this.#names;
@@ -50,14 +50,14 @@ export class NamedFields {
     return this.#scan !== undefined;
   }
 
-  /** After `find`: the number in the field at `place` of the list; NaN if it is no plain number. */
+  /** The number in the field for `names[place]`; NaN if it is not a plain number. Call `find` first. */
   number(scan: ScannedFields, buffer: Buffer, place: number, missing: number = Number.NaN): number {
     const index = this.indexes[place] as number;
     if (index < 0) return missing;
     return parseDecimal(buffer, scan.valueStart(index), scan.valueEnd(index));
   }
 
-  /** Like `number`, for a text; undefined if it has escapes. */
+  /** Like `number`, but for a string. Returns undefined if the string has escapes. */
   text(scan: ScannedFields, buffer: Buffer, place: number, missing?: string): string | undefined {
     const index = this.indexes[place] as number;
     if (index < 0) return missing;

@@ -1,6 +1,6 @@
 /**
- * The positions of the ext fields in a scanned header: spans by field index. One-letter keys, as in
- * sends, are found by letter, all others by name. Of duplicate keys, the last one is used.
+ * The positions of the `extFields` in a scanned header, by field index. One-letter keys, as in sends,
+ * are looked up by letter, and all other keys by name. If a key occurs twice, the last one is used.
  */
 
 /** The complete decoder handles headers with more fields. */
@@ -10,9 +10,9 @@ const LETTERS = 256;
 
 export class ScannedFields {
   fieldCount = 0;
-  /** Shift of all spans. Not 0 only if the header matched a cached one. */
+  /** Added to all stored positions. It is 0, unless the header matched a cached header. */
   origin = 0;
-  /** Stays the same while headers have the same keys in the same order. */
+  /** A number that stays the same as long as headers have the same keys in the same order. */
   layout = 0;
   readonly keyStarts: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
   readonly keyEnds: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
@@ -22,14 +22,14 @@ export class ScannedFields {
   readonly escaped: Uint8Array = new Uint8Array(SCANNED_FIELDS_MAX);
 
   /**
-   * By letter: `base` plus the field's index. Each header gets a `base` above all earlier entries,
-   * so old entries need not be cleared. Only for the scanners.
+   * Maps a one-letter key to `base` plus the field's index. Each header gets a `base` above all earlier
+   * entries, so old entries need not be cleared. Only the scanners use this array.
    */
   readonly letters: Int32Array = new Int32Array(LETTERS).fill(-1);
   base = 0;
   readonly #baseMax: number;
 
-  /** `letters` is cleared when `base` exceeds `baseMax`; tests reach it sooner than servers do. */
+  /** `letters` is cleared when `base` exceeds `baseMax`. Tests pass a smaller `baseMax`. */
   constructor(baseMax = 0x7fff_0000) {
     this.#baseMax = baseMax;
   }
@@ -52,7 +52,6 @@ export class ScannedFields {
     return index >= 0 ? this.valueEnd(index) : -1;
   }
 
-  /** Start of a field's value, by the field's index. */
   valueStart(index: number): number {
     return this.origin + (this.valueStarts[index] as number);
   }

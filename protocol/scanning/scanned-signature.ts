@@ -22,17 +22,17 @@ const DIGEST_BYTES = 20;
 const SIGNATURE_BYTES = 28;
 /** A signature in which every character is an escape. */
 const ESCAPED_SIGNATURE_BYTES = 6 * SIGNATURE_BYTES;
-/** For a larger frame, the copy would cost more than `createHmac`. */
+/** For a larger frame, copying the signed bytes would cost more than `createHmac`. */
 export const CONTENT_BYTES_MAX = 32_768;
 
 export type PartCheck = (body: Buffer) => boolean | undefined;
 
 /** A password, prepared for many signatures. */
 export class SigningKey {
-  /** Used as a key, this block gives the same signatures as the password. */
+  /** The password as an HMAC key block. It gives the same signatures as the password itself. */
   readonly block = Buffer.alloc(BLOCK_BYTES);
   readonly inner = Buffer.alloc(BLOCK_BYTES);
-  /** Has room for the inner hash. */
+  /** The outer HMAC block, followed by room for the inner hash. */
   readonly outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES);
 
   constructor(secretKey: string | Buffer) {
@@ -47,7 +47,7 @@ export class SigningKey {
 }
 
 export class ScannedSignature {
-  /** The inner block of a key, and then the signed bytes. */
+  /** Holds the inner HMAC block of a key, followed by the signed bytes. */
   readonly #memory = allocateWithView(BLOCK_BYTES + CONTENT_BYTES_MAX);
   #hashed = this.#memory.buffer;
   #key: SigningKey | undefined;
@@ -74,7 +74,7 @@ export class ScannedSignature {
     return this.#readGiven(scan, buffer);
   }
 
-  /** Call it after `read`. Takes constant time, wherever the signatures differ. */
+  /** Call `read` first. Compares the signatures in constant time. */
   isSignedWith(key: SigningKey): boolean {
     if (key !== this.#key) key.inner.copy(this.#memory.buffer);
     this.#key = key;
@@ -90,8 +90,9 @@ export class ScannedSignature {
   }
 
   /**
-   * For a large frame. Each call of the returned function hashes `partBytes` more of the body, which
-   * may have moved. It returns undefined until it knows whether `key` has signed the frame.
+   * Checks a large frame in steps. Each call of the returned function hashes `partBytes` more of the
+   * body, which may have moved. That function returns undefined until it knows whether `key` signed the
+   * frame.
    */
   checkInParts(scan: HeaderScan, buffer: Buffer, key: SigningKey, partBytes: number): PartCheck {
     const isReadable =
@@ -110,7 +111,7 @@ export class ScannedSignature {
     };
   }
 
-  /** Returns the position after the values. Each value overwrites the excess bytes of the one before. */
+  /** Copies the signed values and returns their end. Each copy overwrites the last one's extra bytes. */
   #copyValues(scan: HeaderScan, buffer: Buffer): number {
     const { origin, valueStarts, valueEnds, escaped } = scan;
     const { buffer: content, view: into } = this.#memory;
@@ -182,8 +183,8 @@ export class ScannedSignature {
 }
 
 /**
- * Like `copyUnescaped`, but word by word. Returns -1 at an escape that does not separate properties.
- * Reads and writes up to three bytes too many.
+ * Like `copyUnescaped`, but word by word. Returns -1 at an escape that is not a property separator.
+ * Reads and writes up to three bytes past the end.
  */
 // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
 function copyProperties(

@@ -1,13 +1,13 @@
 /**
- * Signatures that another thread verifies, in shared memory and without a lock. A job asks whether
+ * Lets another thread verify signatures, through shared memory and without a lock. A job asks whether
  * one frame is signed with one key. Jobs have consecutive numbers, which wrap around as an int32.
  *
- * The event loop never waits: a job without a result counts as "unknown", and so does a wrong
- * signature. The only thing that the verifier writes is the number of a job whose signature is right.
+ * The event loop never waits. A job without a result counts as "unknown", and so does a wrong
+ * signature. The verifier writes only one thing: the number of a job whose signature is right.
  *
- * Invariant: the bytes of a job stay unchanged until the event loop has passed the job. A verifier
- * that is late may read anything, but then it writes a number that nobody asks for. It works on
- * copies, so that bytes which change cannot confuse what it remembers for the next job.
+ * Invariant: the bytes of a job stay unchanged until the event loop has passed the job. A late verifier
+ * may read garbage, but then it writes a job number that nobody checks. The verifier works on copies,
+ * so that changing bytes cannot corrupt what it caches for the next job.
  */
 import { HeaderScans } from './header-scan.ts';
 import {
@@ -17,14 +17,14 @@ import {
   SigningKey,
 } from './scanned-signature.ts';
 
-/** For frames and keys. A little more than the largest read from a socket. */
+/** Shared memory for frames and keys. A little more than the largest read from a socket. */
 export const JOB_BYTES = 257 * 1024;
-/** A power of two. Further frames get no job. */
+/** Maximum number of open jobs; a power of two. Further frames get no job. */
 const JOBS_MAX = 1024;
-/** A wake-up costs about as much as a few signatures. */
+/** Waking the verifier costs about as much as checking a few signatures. */
 export const JOBS_PER_WAKE_UP = 8;
 
-/** Places of words. The counters have their own cache lines; the rest are arrays by slot. */
+/** Indexes into the shared words. Each counter has its own cache line. The rest are arrays by slot. */
 const ADDED = 0;
 const PASSED = 16;
 const STARTS = 32;
@@ -33,7 +33,7 @@ const KEYS = ENDS + JOBS_MAX;
 const RESULTS = KEYS + JOBS_MAX;
 const WORDS = RESULTS + JOBS_MAX;
 
-/** The side of the event loop. */
+/** The part that the event loop uses: it adds jobs and reads their results. */
 export class SignatureJobs {
   readonly memory: SharedArrayBuffer = new SharedArrayBuffer(JOB_BYTES + 4 * WORDS);
   /** The caller puts frames and the blocks of keys here. */
@@ -43,7 +43,7 @@ export class SignatureJobs {
   #passed: number;
   #sinceWakeUp = 0;
 
-  /** With `firstJob`, tests reach the end of the numbers sooner than servers do. */
+  /** Tests pass `firstJob` to make the job numbers wrap around sooner. */
   constructor(firstJob = 0) {
     this.#added = this.#passed = this.#words[ADDED] = this.#words[PASSED] = firstJob;
   }
@@ -62,7 +62,7 @@ export class SignatureJobs {
     this.#sinceWakeUp++;
   }
 
-  /** Shows the added jobs to the verifier. */
+  /** Makes the added jobs visible to the verifier. */
   publish(): void {
     Atomics.store(this.#words, ADDED, this.#added);
     if (this.#sinceWakeUp < JOBS_PER_WAKE_UP) return;
@@ -86,14 +86,14 @@ export class SignatureJobs {
     return false;
   }
 
-  /** After this, `bytes` may be overwritten. */
+  /** Moves past all jobs. After this call, `bytes` may be overwritten. */
   passAll(): void {
     this.#passed = this.#words[PASSED] = this.#added;
     this.#sinceWakeUp = 0;
   }
 }
 
-/** The side of the other thread. */
+/** The part that the other thread runs: it verifies the signatures. */
 export class SignatureVerifier {
   readonly #bytes: Buffer;
   readonly #words: Int32Array;
@@ -111,7 +111,7 @@ export class SignatureVerifier {
     this.#job = Atomics.load(this.#words, PASSED);
   }
 
-  /** Returns false if there is no job. Skips the job that the event loop reaches next. */
+  /** Picks a job; false if there is none. Skips the job that the event loop will need next. */
   takeJob(): boolean {
     const passed = Atomics.load(this.#words, PASSED);
     const lead = distance(passed, this.#job);

@@ -1,6 +1,6 @@
 /**
- * An operation that the state of the cluster does not allow. The message states the facts only. The
- * caller uses the error's code to add its own advice, such as an option or a link.
+ * Thrown if the state of the cluster does not allow an operation. The message states only the facts.
+ * The caller uses the error's code to add its own advice, such as an option or a link.
  *
  * Operations also throw the errors of the client: `Failure`, `RemoteRefusal` and `NetworkError`.
  */
@@ -10,7 +10,7 @@ export type AdminErrorCode =
   | 'NotFound'
   /** None of the selected brokers is a master. */
   | 'NoMaster'
-  /** One cluster must be chosen; `names` lists them. */
+  /** There are several clusters, and the caller must choose one. `names` lists them. */
   | 'AmbiguousCluster'
   /** Several brokers have a queue with this id; `names` lists them as `broker:id`. */
   | 'AmbiguousQueue'
@@ -23,25 +23,25 @@ export type AdminErrorCode =
   | 'GroupExists'
   /** `names` holds the user. */
   | 'UserExists'
-  /** A change of users is made, but has not reached the broker groups in `names`. */
+  /** A user was changed, but the change has not reached the broker groups in `names`. */
   | 'GroupsMissing'
   | 'OffsetOutOfRange'
   /** A broker has `useServerSideResetOffset=false`. */
   | 'ClientSideReset'
-  /** The group reads the topic through lite topics, whose offsets a reset does not move. */
+  /** The group consumes lite topics of this topic, and a reset does not move their offsets. */
   | 'LiteGroupReset'
-  /** The group consumes lite topics, or the broker groups in `names` have no canaries. */
+  /** The group consumes lite topics, or the broker groups in `names` do not support canaries. */
   | 'CanaryUnsupported'
-  /** A group was told where to start, but already has other offsets. */
+  /** A start position was given, but the group already has different offsets. */
   | 'GroupHasOffsets'
-  /** No topic was given, so only the ids that brokers assign were searched. */
+  /** The message was not found. No topic was given, so only offset ids could be searched. */
   | 'OffsetIdNotFound'
-  /** Delayed messages and half messages are not in their topic yet. */
+  /** The message is a delayed or half message that has not reached its topic yet. */
   | 'MessageNotInTopic'
   | 'TransactionNotOpen'
   /** The network failed, so it is not known whether a dead letter was resent. */
   | 'ResendUnconfirmed'
-  /** A broker has no message index, so a later resend could not skip what was sent. */
+  /** A broker has no message index, so a later resend could not skip the letters already sent. */
   | 'ResendNotIndexed';
 
 export interface AdminErrorOptions extends ErrorOptions {
@@ -51,7 +51,7 @@ export interface AdminErrorOptions extends ErrorOptions {
 export class AdminError extends Error {
   override readonly name = 'AdminError';
   readonly code: AdminErrorCode;
-  /** The names that advice may mention. Their meaning depends on `code`. */
+  /** Names that the caller can use in its advice. Their meaning depends on `code`. */
   readonly names: readonly string[];
 
   constructor(code: AdminErrorCode, message: string, options?: AdminErrorOptions) {

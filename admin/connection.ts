@@ -1,11 +1,12 @@
 /**
  * The clients that operations use to reach one cluster. Operations that read or change the cluster take
  * a connection as their first argument. A connection caches no answers, so it may stay open and serve
- * many operations at once. It returns bodies as they are stored: see `withPlainBody`.
+ * many operations at once. It returns message bodies as stored, possibly compressed: see
+ * `withPlainBody`.
  *
  * An operation that destroys or moves something has two steps: `preview…` changes nothing and returns
- * plain data, and `apply…` takes that data. A preview may hold addresses that `apply…` connects to, so
- * a server must keep its previews itself and never accept one from a user.
+ * plain data, and `apply…` takes that data. A preview may hold addresses that `apply…` connects to. So
+ * a server must store its previews itself, and never accept a preview from a user.
  */
 import {
   Admin,
@@ -16,7 +17,7 @@ import {
 } from '../client/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 
-/** A survey asks all brokers repeatedly. With more brokers than connections, it reconnects each time. */
+/** `connectionsMax` is high, so that a survey of many brokers need not reconnect in each round. */
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 8192 };
 
 export interface ConnectOptions {
@@ -29,11 +30,11 @@ export interface Connection {
   readonly runtime: Runtime;
   readonly nameServers: readonly string[];
   /**
-   * Takes the place of the name servers' list of brokers, for a caller that knows more: a broker that
-   * has left the routes is then reported as missing, and not overlooked.
+   * Replaces the name servers' list of brokers, for a caller that knows more brokers. A broker that has
+   * left the routes is then reported as missing instead of being overlooked.
    */
   readonly knownBrokers?: () => ClusterInfo;
-  /** Which topics and groups may appear in a hint or among transactions. All if absent. */
+  /** Selects the topics and groups that may appear in hints and transaction lists. Default: all. */
   readonly isVisible?: (name: string) => boolean;
   /** Finds brokers through the name servers. */
   readonly admin: Admin;

@@ -1,6 +1,6 @@
 /**
- * Measures a cluster with Gantry's client: it sends to a topic of its own and reads the messages at
- * the same time. The topic is deleted afterwards, also after a failure or an interruption.
+ * Benchmarks a cluster with Gantry's client: sends to a temporary topic and reads the messages at the
+ * same time. The topic is deleted afterwards, even after a failure or an interruption.
  */
 import { Producer, Reader } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -15,7 +15,7 @@ export interface Load extends BrokerSelection {
   readonly count: number;
   /** At least `STAMP_BYTES`. */
   readonly bodyBytes: number;
-  /** The most sends that may be under way at once. */
+  /** Maximum number of concurrent sends. */
   readonly inFlight: number;
   /** If absent, messages are sent as fast as possible. */
   readonly perSecond?: number | undefined;
@@ -23,19 +23,19 @@ export interface Load extends BrokerSelection {
 
 export interface LoadResult {
   readonly seconds: number;
-  /** Messages with the status `SEND_OK`. */
+  /** Number of sends that returned `SEND_OK`. */
   readonly sent: number;
   readonly failed: number;
   readonly firstError: string | null;
   readonly perSecond: number;
-  /** From a send to its answer. */
+  /** Time from a send to its answer. */
   readonly send: Percentiles | null;
   readonly received: number;
-  /** From a send to the arrival of its message. */
+  /** Time from a send until the reader receives the message. */
   readonly delivery: Percentiles | null;
 }
 
-/** A body begins with the time of its send. */
+/** Size of the send time with which each message body begins. */
 export const STAMP_BYTES = 8;
 const ROUTE_MS_MAX = 30_000;
 /** Reading ends when no message has come for this long. */
@@ -135,7 +135,7 @@ async function sendAll({
       started++;
       const earlyMs = (dueMs ?? 0) - clock.monotonicMs();
       if (earlyMs > 0) await sleep(clock, earlyMs, signal).catch(() => undefined);
-      // A send that is late because earlier sends were slow counts from the time it was due.
+      // If slow earlier sends have delayed this send, its latency counts from when it was due.
       await send(body, earlyMs > 0 ? clock.monotonicMs() : (dueMs ?? clock.monotonicMs()));
     }
   };

@@ -1,9 +1,9 @@
-/** The age by which a broker expires a message. It can be less than the time since the store time. */
+/** A message's age for the purpose of retention. It can be less than the time since it was stored. */
 
 export interface Aging {
-  /** The times in which messages did not age: stops of the group, and jumps of its clock. */
+  /** Periods in which messages did not age: the broker group was stopped, or its clock jumped. */
   readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
-  /** `retentionStartsAt`, or 0. It does not apply to topics with a retention of their own. */
+  /** `retentionStartsAt`, or 0. It does not apply to topics that have their own retention time. */
   readonly startMs: number;
 }
 
@@ -13,7 +13,7 @@ interface Waiting {
   readonly hasOwnRetention: boolean;
 }
 
-/** Reads a broker's runtime information. Returns undefined if all time counts, as in RocketMQ. */
+/** Parses a broker's runtime info. Undefined if messages age without pauses, as in RocketMQ. */
 export function findAging(info: ReadonlyMap<string, string> | undefined): Aging | undefined {
   const pairs = (info?.get('retentionPauses') ?? '').matchAll(/(\d{1,15}):(\d{1,15})/g);
   const pauses = Array.from(pairs, ([, from, to]) => ({ fromMs: Number(from), toMs: Number(to) }));

@@ -1,4 +1,4 @@
-/** Asks all masters within a time limit, so that one silent master gives a partial answer. */
+/** Asks all masters within a time limit. If a master does not answer, the result is partial. */
 import { Failure, RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { BrokerProcess } from './selection.ts';
@@ -9,7 +9,7 @@ export interface Gap {
   readonly error: string;
 }
 
-/** Returns the outcome of a call, or why the call has none. Rejects only because of a bug. */
+/** Waits for a call, and resolves with its result or its error. Rejects only because of a bug. */
 export type Attempt = <T>(call: Promise<T>) => Promise<Outcome<T>>;
 
 export type Outcome<T> =
@@ -28,7 +28,7 @@ export function deadlineAfter(clock: Clock, limitMs: number): Disposable & { att
   };
 }
 
-/** One answer or one gap for each broker group, also for a group that has no master. */
+/** Returns either an answer or a `Gap` for each broker group, even for a group without a master. */
 export async function askMasters<T>(
   brokers: readonly BrokerProcess[],
   attempt: Attempt,
@@ -56,7 +56,7 @@ export async function askMasters<T>(
 
 function failed(error: unknown): { readonly error: Error } {
   if (error instanceof NetworkError || error instanceof RemoteRefusal) return { error };
-  // The answer cannot be read. Any member of a consumer group may have written it.
+  // An unreadable answer is not a bug, because any member of a consumer group may have written it.
   if (error instanceof Failure) return { error };
   throw error;
 }

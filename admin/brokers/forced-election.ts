@@ -1,13 +1,13 @@
-/** An election that a person orders, in a group that has lost the brokers with all its messages. */
+/** An election forced by an operator, for a group that has lost every broker with all its messages. */
 import { type ElectionLoss, lossOfElection } from '../../client/mod.ts';
 import type { ForcedElection } from '../../protocol/bodies/mod.ts';
 import type { Connection } from '../connection.ts';
 
 export interface ForcedElectionRequest {
   readonly brokerName: string;
-  /** host:port of any controller. Brokers without a master are in no route. */
+  /** `host:port` of any controller. It is needed because a group without a master is in no route. */
   readonly controller: string;
-  /** The id of the next master. If absent, the live broker with the newest log. */
+  /** The id of the new master. The default is the live broker with the newest log. */
   readonly to?: number | undefined;
 }
 

@@ -5,7 +5,7 @@ import { type BrokerProcess, type ClusterSelection, requireMasters } from './sel
 export interface HandOverRequest extends ClusterSelection {
   /** The name of the broker group, or the address of its master. */
   readonly broker: string;
-  /** The broker id of the replica that takes over. If absent, any replica that is in sync. */
+  /** The broker id of the replica that takes over. The default is any replica that is in sync. */
   readonly to?: number | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
  * The masters that one operation works on. Each master has its own groups, offsets and queues, so
- * each is asked at its own address.
+ * requests go to each master directly.
  */
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
@@ -15,7 +15,6 @@ export interface Masters extends Connection {
   addressOf(queue: { readonly brokerName: string }): string;
 }
 
-/** Asks the name servers for the current masters. */
 export async function lookUpMasters(
   connection: Connection,
   { cluster }: ClusterSelection = {},
@@ -23,7 +22,7 @@ export async function lookUpMasters(
   return withMasters(connection, await requireMasters(connection, { cluster }));
 }
 
-/** For masters that are already known, such as those of a preview. */
+/** Like `lookUpMasters`, for masters that are already known, for example from a preview. */
 export function withMasters(connection: Connection, all: readonly BrokerProcess[]): Masters {
   return {
     ...connection,

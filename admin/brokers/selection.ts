@@ -8,11 +8,10 @@ export interface ClusterSelection {
 }
 
 export interface BrokerSelection extends ClusterSelection {
-  /** A name, or the host:port of a registered broker. All brokers if absent. */
+  /** A broker name, or the `host:port` of a registered broker. If absent, all brokers are selected. */
   readonly broker?: string | undefined;
 }
 
-/** A master or one of its replicas. */
 export interface BrokerProcess {
   readonly cluster: string;
   readonly brokerName: string;
@@ -49,7 +48,6 @@ export async function requireBrokers(
   throw notFound(wanted, 'brokers', [...brokers.keys()]);
 }
 
-/** Like `requireBrokers`, but only masters. */
 export async function requireMasters(
   connection: Connection,
   selection: BrokerSelection = {},

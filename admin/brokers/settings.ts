@@ -8,7 +8,7 @@ export interface BrokerSettings extends Omit<BrokerProcess, 'cluster'> {
   readonly config: Readonly<Record<string, string>>;
 }
 
-/** A broker ignores unknown settings, and may store another value than the requested one. */
+/** The result of a change. A broker ignores unknown settings, and may adjust a requested value. */
 export interface SettingChange {
   readonly key: string;
   readonly requested: string;
@@ -21,7 +21,7 @@ export interface ChangedBroker extends Omit<BrokerProcess, 'cluster'> {
   readonly changes: readonly SettingChange[];
 }
 
-/** The settings named in `keys`, or all if `keys` is empty. Throws for a key that no broker has. */
+/** Reads the settings in `keys`, or all if `keys` is empty. Throws for a key that no broker has. */
 export async function readBrokerSettings(
   connection: Connection,
   keys: readonly string[],

@@ -25,7 +25,6 @@ export interface BrokerFigures {
   readonly outToday: number | null;
   /** Usage of the disk that holds the log, 0 to 1. */
   readonly diskUsedRatio: number | null;
-  /** Store time of the oldest message. */
   readonly oldestTimestamp: number | null;
 }
 
@@ -45,7 +44,7 @@ export async function listBrokers({ admin }: Connection): Promise<BrokerSummary[
   );
 }
 
-/** Like `listBrokers`, with replication. Throws if no broker is selected. */
+/** Like `listBrokers`, but adds the replication state. Throws if the selection matches no broker. */
 export async function describeBrokers(
   connection: Connection,
   selection: BrokerSelection = {},
@@ -83,7 +82,7 @@ function summaryOf(status: BrokerStatus): BrokerSummary {
   };
 }
 
-/** The figures in a broker's description of itself. */
+/** Extracts the figures from a broker's runtime info. */
 export function figuresOf(info: BrokerStatus['runtimeInfo']): BrokerFigures {
   const value = (key: string): number | null => numberOrNull(info?.get(key));
   const today = (direction: 'Put' | 'Get'): number | null => {
@@ -101,7 +100,7 @@ export function figuresOf(info: BrokerStatus['runtimeInfo']): BrokerFigures {
   };
 }
 
-/** Only Gantry tells the number of open transactions. */
+/** Recognizes Gantry by a figure that RocketMQ does not report. */
 export function isGantry(info: ReadonlyMap<string, string>): boolean {
   return info.has('openTransactions');
 }
@@ -119,7 +118,7 @@ async function replicationOf(
   }
 }
 
-/** Brokers list the rate of the last ten seconds first, then the rates of longer periods. */
+/** Returns the first rate in the list, which covers the last ten seconds. Longer periods follow. */
 function currentRate(rates: string | undefined): number | null {
   return numberOrNull(rates?.trim().split(' ')[0]);
 }

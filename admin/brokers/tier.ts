@@ -1,4 +1,4 @@
-/** What a broker says about tiered storage. Pure. */
+/** Parses what a broker reports about tiered storage. No I/O. */
 
 const HOUR_MS = 3_600_000;
 
@@ -6,16 +6,16 @@ const HOUR_MS = 3_600_000;
 export const UPLOAD_OVERDUE_MS = 15 * 60_000;
 
 export interface TierFacts {
-  /** Files of the log that have objects in the bucket. */
+  /** Number of log files that have objects in the bucket. */
   readonly files: number;
-  /** The files that are still read from the folder of another cluster. */
+  /** Number of files that are still read from another cluster's folder in the bucket. */
   readonly borrowedFiles: number;
   readonly storedBytes: number;
-  /** The part of the log that is not uploaded, including the open file. */
+  /** Size of the log that is not uploaded yet, including the file that is being written. */
   readonly waitingBytes: number;
   /** The store time of the oldest message that is not uploaded. */
   readonly oldestWaitingTimestamp: number | null;
-  /** Since when a closed file has waited for its upload. */
+  /** The time since which a completed log file has been waiting for its upload. */
   readonly dueTimestamp: number | null;
   readonly requests: number;
   readonly cacheHits: number;
@@ -44,7 +44,7 @@ export function findTierFacts(
   };
 }
 
-/** How long a broker with these settings serves the messages of a topic without `retention.hours`. */
+/** How long a broker with these settings keeps messages, unless the topic sets `retention.hours`. */
 export function retentionMsOf(settings: ReadonlyMap<string, string>): number | null {
   const onDisk = Number(settings.get('fileReservedTime'));
   const inBucket = settings.get('tierEndpoint') ? Number(settings.get('tierRetentionHours')) : 0;

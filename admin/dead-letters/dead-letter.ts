@@ -11,7 +11,7 @@ import { requireGroup } from '../groups/configs.ts';
 import { originOf, resendIdOf } from '../messages/origin.ts';
 import { requireMessages } from '../messages/search.ts';
 
-/** The queues with the group's dead letters. Throws if there are none and the group is unknown. */
+/** The queues of the group's dead-letter topic. Throws if there are none and the group is unknown. */
 export async function readDeadLetterQueues(
   masters: Masters,
   group: string,
@@ -35,7 +35,7 @@ export async function requireDeadLetterQueues(
   throw new AdminError('NotFound', `Group "${group}" has no dead letters`);
 }
 
-/** The dead letters with these message ids or offset ids, each once. Throws if one is missing. */
+/** Finds dead letters by message id or offset id, without duplicates. Throws if one is missing. */
 export async function requireByIds(
   connection: Connection,
   group: string,
@@ -54,7 +54,7 @@ export async function requireByIds(
   return [...letters.values()];
 }
 
-/** Whether the index of any master has the resent copy of a dead letter. */
+/** Whether the dead letter was already resent, judging by the message index of each master. */
 export async function isResent(masters: Masters, letter: ReceivedMessage): Promise<boolean> {
   const found = await masters.askAll((master) =>
     masters.inspector.findCopies(master, originOf(letter), resendIdOf(letter)),

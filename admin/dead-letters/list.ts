@@ -26,7 +26,7 @@ export interface DeadLetter {
   readonly message: ReceivedMessage;
   readonly originTopic: string;
   readonly failures: number;
-  /** The group's current limit on the letter's broker; null if that broker has no such group. */
+  /** The group's current retry limit on the letter's broker. Null if that broker lacks the group. */
   readonly retriesMax: number | null;
   readonly isSentAgain: boolean;
 }
@@ -34,11 +34,11 @@ export interface DeadLetter {
 export interface DeadLetterList {
   /** Sorted by store time. */
   readonly letters: readonly DeadLetter[];
-  /** The number of all dead letters of the group. */
+  /** Total number of dead letters of the group. */
   readonly total: number;
 }
 
-/** The groups that have dead letters; the group with the most comes first. */
+/** The groups that have dead letters, sorted by the number of dead letters, highest first. */
 export async function countDeadLetters(connection: Connection): Promise<DeadLetterCount[]> {
   const masters = await lookUpMasters(connection);
   const found = await masters.askAll(async ({ address }) => {
@@ -90,7 +90,7 @@ export async function listDeadLetters(
   return { letters, total: countMessages(queues) };
 }
 
-/** The dead letters with this message id or offset id; at least one. */
+/** Finds the dead letters with this message id or offset id. Throws if there are none. */
 export async function requireDeadLetters(
   connection: Connection,
   group: string,

@@ -1,7 +1,8 @@
 /**
- * Checks that a dead letter came from the topic that it names. A resend writes to that topic with an
- * administrator's rights, and a client may have chosen the name: a consumer can send anything to its
- * retry topic, and RocketMQ and earlier versions keep what a producer has set.
+ * Checks that a dead letter really came from the topic that it names as its origin. This matters
+ * because a resend writes to that topic with an administrator's rights, and a client may have chosen
+ * the name. A consumer can send anything to its retry topic, and RocketMQ and earlier versions of
+ * Gantry keep an origin that a producer has set.
  */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
@@ -15,7 +16,7 @@ import type { Masters } from '../brokers/masters.ts';
 import { withPlainBody } from '../messages/bodies.ts';
 import { originOf } from '../messages/origin.ts';
 
-/** Returns the message whose content may be sent again. Throws a `Failure` if there is none. */
+/** Returns the message whose content may be resent. Throws a `Failure` if the origin is doubtful. */
 export async function requireOriginal(
   masters: Masters,
   letter: ReceivedMessage,
@@ -51,13 +52,16 @@ async function findOriginal(
   return undefined;
 }
 
-/** The group may also consume topics that the caller may not read. */
+/** Treats a denied search as empty: the group may consume topics that the caller may not read. */
 function noneIfForbidden(error: unknown): ReceivedMessage[] {
   if (error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION) return [];
   throw error;
 }
 
-/** An original expires before its dead letter, so its absence alone proves nothing. */
+/**
+ * Returns a reason to doubt the letter's origin, if there is one. A missing original is not a reason,
+ * because an original expires before its dead letter.
+ */
 async function findDoubt(masters: Masters, letter: ReceivedMessage): Promise<string | undefined> {
   const { inspector } = masters;
   const group = letter.topic.slice(deadLetterTopic('').length);

@@ -1,10 +1,11 @@
 /**
  * Resends dead letters to their original topics, where every group of the topic receives them.
  *
- * A resend can be interrupted and repeated; no letter is lost and none is sent twice. The id of each
- * copy is derived from its letter, and the brokers are searched for this id before the send. A send
- * is never retried: if its answer is lost, the resend stops, and the search of the next resend shows
- * what happened. Gantry's brokers also store a copy only once if two resends run at the same time.
+ * A resend can be interrupted and repeated: no letter is lost, and none is sent twice. The id of each
+ * copy is derived from its letter, and the brokers are searched for this id before the copy is sent. A
+ * send is never retried. If its answer is lost, the resend stops, and the next resend finds out whether
+ * the copy was stored. Gantry's brokers store a copy only once even if two resends run at the same
+ * time.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -35,12 +36,12 @@ import { requireOriginal } from './original.ts';
 
 /** Message ids or offset ids, or a filter. An empty filter selects all dead letters of the group. */
 export type DeadLetterSelection = ({ readonly ids: readonly string[] } | DeadLetterFilter) & {
-  /** Letters that name this topic are sent even if nothing proves that they came from it. */
+  /** Letters that name this topic as their origin are resent without proof that they came from it. */
   readonly trustedOrigin?: string | undefined;
 };
 
 export interface DeadLetterFilter {
-  /** The range of time in which the messages became dead letters. */
+  /** The period in which the messages became dead letters. */
   readonly from?: Date | undefined;
   readonly to?: Date | undefined;
   /** The original topic of the letters. */
@@ -48,14 +49,14 @@ export interface DeadLetterFilter {
 }
 
 export interface ResendPreview {
-  /** An upper bound: it includes letters of other topics and letters that were resent before. */
+  /** An upper bound. It includes letters of other topics and letters that were already resent. */
   readonly countMax: number;
-  /** The letters that were selected by id, without their bodies: a preview may be kept for long. */
+  /** The letters selected by id. Their bodies are left out, because a preview may be kept for long. */
   readonly letters: readonly ReceivedMessage[];
-  /** The letters that were selected by a filter. They are read during the resend. */
+  /** The queue ranges selected by a filter. Their letters are read during the resend. */
   readonly ranges: readonly QueueRange[];
   readonly topic: string | undefined;
-  /** The topics that the letters name, sorted. The resend writes to no other topic. */
+  /** The original topics of the letters, sorted. The resend writes to no other topic. */
   readonly topics: readonly string[];
   readonly trustedOrigin?: string | undefined;
   readonly masters: readonly BrokerProcess[];
@@ -78,7 +79,7 @@ export type ResendResult = { readonly messageId: string; readonly topic: string 
 const INDEX_MS_MAX = 5000;
 const POLL_MS = 50;
 
-/** Properties of earlier deliveries and transactions, which the copy must not have. */
+/** Properties from earlier deliveries and transactions. They are removed from the copy. */
 const DROPPED_PROPERTIES: ReadonlySet<string> = new Set([
   PROPERTY.TRANSACTION_ID,
   PROPERTY.TRANSACTION_CHECK_TIMES,
@@ -212,14 +213,17 @@ async function resend(sender: Sender, stored: ReceivedMessage): Promise<ResendRe
   }
 }
 
-/** A client can write many letters for one original. Undefined for a letter that a broker wrote. */
+/**
+ * A key that is equal for all letters that a client wrote for the same original, so that only one of
+ * them is resent. Undefined for a letter that a broker wrote.
+ */
 function originalKeyOf(letter: ReceivedMessage): string | undefined {
   if (!letter.properties.has(PROPERTY.ORIGIN_UNCHECKED)) return undefined;
   const hash = createHash('sha256').update(JSON.stringify([originOf(letter), letter.messageId]));
   return hash.update(letter.body).digest('base64');
 }
 
-/** Prefers the broker that has the letter, so that every resend of it reaches the same index. */
+/** Prefers the broker that stores the letter, so that repeated resends reach the same index. */
 async function sendCopy(
   { masters, producer, sent, trustedOrigin }: Sender,
   letter: ReceivedMessage,
@@ -239,7 +243,7 @@ async function sendCopy(
   const all = await producer.queues(topic);
   const local = all.filter(({ brokerName }) => brokerName === letter.brokerName);
   const queues = local.length > 0 ? local : all;
-  // The letters of one message group keep their order only in one queue.
+  // Letters of the same message group go to the same queue, to keep their order.
   const messageGroup = original.properties.get(PROPERTY.SHARDING_KEY);
   const place = messageGroup === undefined ? sent : javaHash(messageGroup) >>> 0;
   const queue = queues[place % queues.length];
@@ -263,7 +267,7 @@ function copyOf(original: ReceivedMessage, topic: string, messageId: string): Ou
   };
 }
 
-/** If the broker has no index, a later resend would send every letter a second time. */
+/** Waits until the index has the copy. Without an index, a later resend would send duplicates. */
 async function requireIndexed(masters: Masters, letter: ReceivedMessage): Promise<void> {
   const { clock } = masters.runtime;
   const deadlineMs = clock.monotonicMs() + INDEX_MS_MAX;

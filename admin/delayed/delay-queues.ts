@@ -1,7 +1,7 @@
 /**
  * Reads delayed messages from the system topics in which a broker keeps them. The schedule topic has
- * one queue for each delay level, in order of delivery. The timer topic has one queue for messages
- * with their own due time, in the order in which they were sent.
+ * one queue for each delay level, sorted by delivery time. The timer topic has a single queue for timed
+ * messages, in the order in which they were sent.
  */
 import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
 import {
@@ -16,15 +16,14 @@ import type { Connection } from '../connection.ts';
 import { delayLevelsOf, delayMs } from './delay-levels.ts';
 
 export interface DelayedQuery {
-  /** How many messages to return at most. */
+  /** Maximum number of messages to return. */
   readonly count: number;
-  /** Only messages for this topic. */
   readonly topic?: string | undefined;
   /** Only messages for the topics that this function accepts. */
   readonly accepts?: ((topic: string) => boolean) | undefined;
-  /** Reads at most this many messages of each delay level, the earliest due first. All if absent. */
+  /** Maximum number of messages to read per delay level, earliest due first. Default: all. */
   readonly levelReadsMax?: number | undefined;
-  /** Reads at most this many of the newest records of each timer topic. All if absent; none if 0. */
+  /** Maximum number of the newest records to read per timer topic. Default: all. 0 reads none. */
   readonly timerReadsMax?: number | undefined;
 }
 
@@ -37,11 +36,11 @@ interface DelayLevel {
 
 export interface DelayQueue extends DelayLevel {
   readonly brokerName: string;
-  /** How many messages wait, for all topics. */
+  /** Number of waiting messages in all topics. */
   readonly messages: number;
-  /** Whether reading stopped at its limit, so that there may be more. */
+  /** Whether reading stopped at a limit, so that there may be more messages. */
   readonly isCut: boolean;
-  /** The messages of the query that are due first. */
+  /** The matching messages that are due first. */
   readonly first: readonly DelayedMessage[];
 }
 
@@ -63,11 +62,11 @@ interface Scan {
   readonly nowMs: number;
 }
 
-/** The most waiting timer messages that are held in memory. Delivered messages do not count. */
+/** Maximum number of waiting timer messages to hold in memory. Delivered messages do not count. */
 const MESSAGES_MAX = 50_000;
 const TIMER: DelayLevel = { level: null, delay: null };
 
-/** The queues of a broker in which messages wait: by delay level, then the timer. */
+/** Reads a broker's queues of delayed messages: first the delay levels, then the timer queue. */
 export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
   const { admin, direct } = scan.connection;
   const { address } = scan.master;
@@ -117,9 +116,11 @@ async function readLevel(
 }
 
 /**
- * A message whose delay is longer than the timer wheel is stored several times. A recalled message
- * is followed by a record that names it. People stop a broker when nothing waits, so reading never
- * ends early with nothing found, and a message that is due counts while the timer is behind.
+ * Finds the waiting messages in the timer queue. A message whose delay is longer than the timer wheel
+ * is stored several times. A recalled message is followed by a record that names it.
+ *
+ * Operators stop a broker once no message waits. So the scan never stops early without a result, and a
+ * due message still counts as waiting while the timer is behind.
  */
 async function readTimer(
   { connection, master, query, nowMs }: Scan,

@@ -14,11 +14,9 @@ export interface DelayedCount extends Omit<DelayQueue, 'first'> {
 }
 
 export interface DelayedList {
-  /** Sorted by due time. */
   readonly messages: readonly DelayedMessage[];
   /** The number of delayed messages in all topics, even if the query names a topic. */
   readonly total: number;
-  /** Whether reading stopped at a limit, so that there may be more messages. */
   readonly isCut: boolean;
 }
 
@@ -30,7 +28,7 @@ export async function countDelayed(connection: Connection): Promise<DelayedCount
   }));
 }
 
-/** The messages that are due first. */
+/** Lists the delayed messages, sorted by due time, starting with the earliest. */
 export async function listDelayed(
   connection: Connection,
   query: DelayedQuery,

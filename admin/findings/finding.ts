@@ -1,25 +1,25 @@
 /**
  * A finding is a problem that somebody should know about, with its evidence and the next step. Its
- * sentences are templates in a table, and its facts are kept apart, so that a page can translate it.
+ * texts are templates from a table, and its facts are stored separately, so that a web page can
+ * translate it.
  */
 
 export type Severity = 'critical' | 'warning' | 'info';
 
-/** The end of a number's name gives its unit: `…Ms`, `…Bytes`, `…Ratio`, `…PerSecond`, or a count. */
+/** The suffix of a number's name is its unit: `…Ms`, `…Bytes`, `…Ratio`, `…PerSecond`; else a count. */
 export type Facts = Readonly<Record<string, string | number>>;
 
 export interface Subject {
   readonly type: 'cluster' | 'brokerGroup' | 'topic' | 'group';
-  /** Empty for the cluster. */
+  /** Empty if the finding is about the whole cluster. */
   readonly name: string;
 }
 
-/** A row of a table of findings. `{name}` in a text stands for the fact of this name. */
+/** The texts for one kind of finding. `{name}` in a text is replaced by the fact with that name. */
 export interface FindingRow {
   readonly severity: Severity;
   /** One sentence that says what is wrong. */
   readonly summary: string;
-  /** What to do next. */
   readonly advice: string;
 }
 
@@ -42,7 +42,7 @@ const BYTE_UNITS = [
   ['KiB', 2 ** 10],
 ] as const;
 
-/** Fills the texts of a row with the facts. */
+/** Creates a finding by inserting the facts into the texts for its kind. */
 export function findingOf<Kind extends string>(
   table: Readonly<Record<Kind, FindingRow>>,
   kind: Kind,
@@ -55,7 +55,7 @@ export function findingOf<Kind extends string>(
   return { kind, severity, subject, facts, summary: fill(summary), advice: fill(advice) };
 }
 
-/** The worst comes first. */
+/** Sorts the most severe finding first. */
 export function bySeverity(left: Pick<Finding, 'severity'>, right: typeof left): number {
   return RANKS[left.severity] - RANKS[right.severity];
 }

@@ -1,6 +1,6 @@
 /**
  * Problems of consumer groups. A group has at most one finding about its lag, and one about its dead
- * letters. Only the worst groups of each kind are named; the others are counted.
+ * letters. For each kind of problem, only the worst groups are listed by name. The others are counted.
  */
 
 import { deadLetterTopic, isDeadLetterTopic } from '../../protocol/mod.ts';
@@ -12,12 +12,12 @@ import { type ProblemKind, problemTexts } from './problem-texts.ts';
 
 const HOUR_MS = 3_600_000;
 const NAMED_MAX = 5;
-/** A finding wakes nobody, so its limit is lower than that of the alert GantryConsumerLag. */
+/** Lower than the limit of the alert GantryConsumerLag, because a finding does not page anyone. */
 const LAG_MS_MAX = 60_000;
-/** A message is about to expire after this share of its retention. */
+/** A message counts as about to expire after this fraction of its retention time. */
 const EXPIRING_RATIO = 0.9;
 
-/** For each kind, the kind that counts the groups that are not named. */
+/** For each kind of finding, the summary finding that counts the groups that are not listed. */
 const REST = {
   messagesExpiring: 'moreGroupsBehind',
   groupDisabled: 'moreGroupsBehind',
@@ -64,7 +64,7 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
   return findings;
 }
 
-/** How long a group's messages stay. Null if its oldest message may be in a compacted topic. */
+/** The retention time of a group's messages. Null if the group reads a compacted topic. */
 function retentions(topology: Topology, tables: Tables): (row: GroupRow) => number | null {
   const usualMs = shortestRetentionMs(topology);
   const special = tables.topics.filter((it) => it.isCompacted || it.retentionHours);
@@ -77,7 +77,7 @@ function retentions(topology: Topology, tables: Tables): (row: GroupRow) => numb
   };
 }
 
-/** The highest age that a group's oldest message can have, on whichever master it is. */
+/** The maximum age of a group's oldest message. It is not known which master has that message. */
 function ages(topology: Topology, tables: Tables): (row: GroupRow) => number {
   const agings = [...new Set(mastersOf(topology).map(({ aging }) => aging))];
   const own = new Set(tables.topics.filter((it) => it.retentionHours).map(({ topic }) => topic));
@@ -92,7 +92,7 @@ function mastersOf({ brokerGroups }: Topology): Replica[] {
   return brokerGroups.flatMap(({ replicas }) => replicas.filter((it) => it.isMaster));
 }
 
-/** With a retention of 0, the size of the log's files decides when messages are removed. */
+/** Ignores masters with a retention of 0, where the size of the log files decides about removal. */
 function shortestRetentionMs(topology: Topology): number | null {
   const times = mastersOf(topology).flatMap(({ retentionMs }) => retentionMs || []);
   return times.length === 0 ? null : Math.min(...times);
@@ -102,7 +102,7 @@ function byLag(left: GroupRow, right: GroupRow): number {
   return (right.lagMs ?? 0) - (left.lagMs ?? 0) || (right.lag ?? 0) - (left.lag ?? 0);
 }
 
-/** For a group that has lag, or is disabled while it has members. */
+/** Chooses the finding for a group that has lag, or that is disabled while it has members. */
 function findLagKind(row: GroupRow, ageMs: number, retentionMs: number | null): Kind | undefined {
   const { isEnabled, members } = row;
   const lagMs = row.lagMs ?? 0;

@@ -1,6 +1,7 @@
 /**
- * The problems that a survey can show. Within one severity, earlier rows are listed first, so a cause
- * comes before its effects. The texts hold on Kubernetes and on plain machines.
+ * The problems that a survey can show. Within one severity, findings are listed in the order of these
+ * rows, so a cause comes before its effects. The texts must be valid both on Kubernetes and on plain
+ * machines.
  */
 import type { FindingRow } from './finding.ts';
 

@@ -1,6 +1,6 @@
 /**
- * What is wrong in a cluster, judged from one survey. Unlike an alert, a finding does not wait: it
- * also shows a problem that will be over in a moment, such as a replica that is restarting.
+ * Finds what is wrong in a cluster, from one survey. Unlike an alert, a finding appears at once. So it
+ * also shows short-lived problems, such as a replica that is restarting.
  */
 
 import type { Tables } from '../survey/tables.ts';
@@ -17,11 +17,11 @@ const KINDS = Object.keys(problemTexts);
 
 export interface Survey {
   readonly topology: Topology;
-  /** Without tables, only the servers are judged. */
+  /** If absent, only the servers are checked. */
   readonly tables?: Tables | null | undefined;
 }
 
-/** The worst finding comes first. There are fewer than 80, however large the cluster is. */
+/** Returns the findings, most severe first. There are fewer than 80, however large the cluster is. */
 export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>[] {
   const ofServers = [
     ...findServerProblems(topology, tables?.gaps ?? []),
@@ -37,7 +37,7 @@ export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>
   return findings.toSorted(byUrgency);
 }
 
-/** Only the problems of topics and groups. */
+/** Like `findProblems`, but only for topics and groups. */
 export function findTableProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
   if (isStandby(topology)) return [];
   return [...findTopicProblems(tables), ...findGroupProblems(topology, tables)].toSorted(byUrgency);

@@ -97,7 +97,10 @@ function masterProblems(group: BrokerGroup, gaps: readonly Gap[]): Problem[] {
   return problems;
 }
 
-/** A master waits for a replica until the controllers have taken it out of the SyncStateSet. */
+/**
+ * Sends may stall if a replica is silent and the controllers have no leader. The master waits for the
+ * replica until the controllers remove it from the SyncStateSet.
+ */
 function stallProblems({ controllers }: Topology, group: BrokerGroup): Problem[] {
   const isLed = controllers.some(({ isLeader }) => isLeader) || isAwaited(controllers);
   if (group.mode !== 'controller' || isLed || findWorkingMaster(group) === undefined) return [];
@@ -131,7 +134,7 @@ function readOnlyKindOf({ isClosed, tier }: Replica): ProblemKind {
   return isClosed === true && (tier?.files ?? 0) > 0 ? 'servesHistory' : 'masterReadOnly';
 }
 
-/** Only a master uploads, but a replica may serve readers. */
+/** Upload problems apply only to masters. Failures apply to replicas too, which may serve readers. */
 function tierProblems({ timestamp }: Topology, replica: Replica): Problem[] {
   const { address, error, isMaster, state, tier } = replica;
   if (tier === undefined || error !== null) return [];
@@ -154,7 +157,7 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
     recent.filter(
       (it) => it.kind === kind && it.isRecorded === isRecorded && it.formerMasterId !== null,
     ).length;
-  // An inferred election may have been a hand-over, unless a reading saw the loss of the master.
+  // An inferred election counts as a loss only if a lost master was seen. It may be a hand-over.
   const inferred = count('elected', false);
   const losses = count('elected', true) + Math.min(inferred, count('masterLost', false));
   const planned = count('handedOver', true) + count('forcedElection', true);
@@ -163,7 +166,7 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
   return isFrequent ? [['frequentElections', { elections, periodMs }]] : [];
 }
 
-/** Servers that were just found get a moment for their first answer before they are judged. */
+/** Whether a newly found server still has time for its first answer, so it is not yet reported. */
 function isAwaited(servers: readonly Server[]): boolean {
   return servers.some(({ error }) => error === NOT_YET);
 }

@@ -1,9 +1,9 @@
-/** What a survey says about two sites: at most one problem for each group, and the standby's lag. */
+/** Problems between two sites: at most one for each broker group, plus the standby's lag. */
 import type { GroupSite, Topology } from '../survey/topology.ts';
 import { type Finding, findingOf } from './finding.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
 
-/** A finding wakes nobody, so its limit is lower than that of the alert GantryStandbyBehind. */
+/** Lower than the limit of the alert GantryStandbyBehind, because a finding does not page anyone. */
 const LAG_MS_MAX = 10_000;
 const CLUSTER = { type: 'cluster', name: '' } as const;
 
@@ -35,7 +35,7 @@ export function findSiteProblems(topology: Topology): Finding<ProblemKind>[] {
   return [findingOf(problemTexts, isSplit ? 'sitesSplit' : usual, CLUSTER, facts)];
 }
 
-/** A standby has the offsets of consumer groups, but not their members. */
+/** Whether this site is the standby. It has the offsets of consumer groups, but not their members. */
 export function isStandby({ brokerGroups }: Topology): boolean {
   const states = new Set(brokerGroups.map(({ site }) => site?.state));
   return states.has('standby') && !states.has('primary');

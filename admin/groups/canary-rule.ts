@@ -1,8 +1,8 @@
-/** The rule of a canary as attributes of its group, and the checks that need no broker. Pure. */
+/** Stores a canary rule as attributes of its group, and validates the rule without a broker. */
 import { type CanaryRule, GROUP_ATTRIBUTES } from '../../protocol/bodies/mod.ts';
 import { FilterSyntaxError, readExpression } from '../../protocol/mod.ts';
 
-/** The attribute of each field of a rule. */
+/** The name of the group attribute that stores each field of a rule. */
 const ATTRIBUTES = {
   messages: 'canary.messages',
   consumers: 'canary.consumers',
@@ -17,8 +17,8 @@ export function canaryAttributesOf(rule: CanaryRule): Record<string, string> {
 }
 
 /**
- * The changes that remove the canary attributes among `names`. A group without such attributes gets no
- * changes, because a broker that does not know them also refuses their removal.
+ * Returns the changes that remove the canary attributes among `names`. Absent attributes are not
+ * removed, because a broker that does not know an attribute also refuses to remove it.
  */
 export function canaryRemovalOf(names: Iterable<string>): Record<string, undefined> {
   const known: readonly string[] = Object.values(ATTRIBUTES);
@@ -26,7 +26,7 @@ export function canaryRemovalOf(names: Iterable<string>): Record<string, undefin
   return Object.fromEntries(present.map((name) => [name, undefined]));
 }
 
-/** Why brokers would refuse the rule. The text begins with the name of the field. */
+/** Returns why brokers would refuse the rule, if they would. The text begins with the field's name. */
 export function findCanaryProblem(rule: CanaryRule): string | undefined {
   const field = FIELDS.find((one) => !GROUP_ATTRIBUTES[ATTRIBUTES[one]].allows(String(rule[one])));
   if (field === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** The canary of a group: what one master tells about it, and the sum over all masters. */
+/** The state of a group's canary, on one master and summed over all masters. */
 import { type GroupConfig, type MessageQueue, RemoteRefusal, showQueue } from '../../client/mod.ts';
 import {
   type CanaryRule,
@@ -23,16 +23,16 @@ export interface CanaryOnMaster {
 }
 
 export interface Canary {
-  /** The rule of the first broker group that has one. Null while a canary ends. */
+  /** The rule from the first broker group that has a rule. Null while the canary is ending. */
   readonly rule: CanaryRule | null;
   readonly brokers: readonly {
     readonly brokerName: string;
     readonly rule: CanaryRule | null;
     readonly isSupported: boolean;
   }[];
-  /** Sorted by client id. Without a rule there are none. */
+  /** Sorted by client id. Empty if there is no rule. */
   readonly members: readonly { readonly clientId: string; readonly version: ConsumerVersion }[];
-  /** Each master counts from its own start, or from the last change of the rule. */
+  /** Each master counts deliveries since it started, or since the rule last changed. */
   readonly delivered: ByVersion;
   readonly topics: readonly CanaryTopic[];
   readonly queues: readonly CanaryQueue[];
@@ -43,8 +43,8 @@ export interface CanaryTopic {
   /** Each master has its own phase. If the phases differ, this is the earliest in `PHASES`. */
   readonly phase: CanaryPhase;
   /**
-   * The messages from the offset of each version to the end of the queues. They include messages of
-   * the other version, because a broker sorts messages only when it delivers them.
+   * Number of messages between each version's offset and the end of the queues. This includes messages
+   * for the other version, because a broker separates them only on delivery.
    */
   readonly lag: ByVersion;
 }
@@ -56,7 +56,7 @@ export interface CanaryQueue extends CanaryTopic, MessageQueue {
 /** The phases in which the canary is missing come first. */
 const PHASES: readonly CanaryPhase[] = ['waiting', 'handedBack', 'running', 'ending'];
 
-/** If the group has no rule, a refusal only means that the broker has nothing to tell. */
+/** If the group has no rule, a refusal is not an error: the broker has nothing to report. */
 export async function readCanaryOn(
   { inspector }: Connection,
   { address, brokerName }: BrokerProcess,
@@ -71,7 +71,7 @@ export async function readCanaryOn(
   return { brokerName, rule: state === undefined ? rule : state.rule, state };
 }
 
-/** Undefined if the group has no canary, and has caught up after the last one. Pure. */
+/** Combines all masters. Undefined if the group has no canary and has caught up after the last one. */
 export function sumCanary(all: readonly CanaryOnMaster[]): Canary | undefined {
   const rule = all.find((one) => one.rule !== undefined)?.rule ?? null;
   const queues = all.flatMap(queuesOf).toSorted(byPlace);
@@ -102,13 +102,13 @@ export function sumCanary(all: readonly CanaryOnMaster[]): Canary | undefined {
   };
 }
 
-/** The queues that are divided between two versions now, by `showQueue`. */
+/** The queues that are currently split between the two versions. The key is `showQueue(queue)`. */
 export function dividedQueues(canary: Canary | undefined): Map<string, CanaryQueue> {
   const queues = canary?.queues.filter(({ phase }) => phase !== 'ending') ?? [];
   return new Map(queues.map((queue) => [showQueue(queue), queue]));
 }
 
-/** The same queues for each version, with that version's lag. */
+/** Returns the list of queues once for each version, with that version's lag. */
 export function queuesByVersion<Queue extends MessageQueue & { readonly lag: number }>(
   canary: Canary | undefined,
   queues: readonly Queue[],
@@ -117,7 +117,7 @@ export function queuesByVersion<Queue extends MessageQueue & { readonly lag: num
   const of = (version: ConsumerVersion): Queue[] =>
     queues.map((queue) => {
       const found = divided.get(showQueue(queue));
-      // After the timeout, the stable members also work on what the canary has left.
+      // After the timeout, the stable members also consume the canary's remaining messages.
       const isOwn = found !== undefined && found.phase !== 'handedBack';
       return isOwn ? { ...queue, lag: found.lag[version] } : queue;
     });

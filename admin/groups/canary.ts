@@ -26,7 +26,7 @@ export interface CanaryPreview extends ClusterSelection {
   readonly group: string;
   /** Null to end the canary. */
   readonly rule: CanaryRule | null;
-  /** The broker groups that are changed. Empty if there is no canary to end. */
+  /** The broker groups that will be changed. Empty if there is no canary to end. */
   readonly brokers: readonly string[];
   /** An undefined value removes the attribute. */
   readonly attributes: Readonly<Record<string, string | undefined>>;

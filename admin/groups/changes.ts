@@ -29,20 +29,20 @@ import {
 import { readConnections } from './members.ts';
 import { groupsOfTopic } from './topic-groups.ts';
 
-/** An absent setting stays unchanged; a new group gets its default. */
+/** A setting that is left out stays unchanged, or gets its default in a new group. */
 export interface GroupChange extends ClusterSelection {
   readonly consume?: boolean | undefined;
   readonly broadcast?: boolean | undefined;
   readonly order?: boolean | undefined;
   readonly retries?: number | undefined;
   readonly retryQueues?: number | undefined;
-  /** The percentage of the group's pops that follow the priorities. */
+  /** The percentage of the group's pops that read messages in the order of priority. */
   readonly priorityFactor?: number | undefined;
   /** The parent topic whose lite topics the group consumes; empty for none. */
   readonly liteParent?: string | undefined;
-  /** A member that subscribes to a lite topic takes it from the other members. */
+  /** If true, a member that subscribes to a lite topic takes it away from the other members. */
   readonly exclusive?: boolean | undefined;
-  /** The members share all lite topics of the parent. */
+  /** If true, the members share all lite topics of the parent topic. */
   readonly wildcard?: boolean | undefined;
   /** An undefined value removes the attribute. */
   readonly attributes?: Readonly<Record<string, string | undefined>> | undefined;
@@ -60,7 +60,7 @@ export interface GroupDeletionPreview {
   readonly keepsOffsets: boolean;
   /** The topics that are deleted with the group, if they exist. */
   readonly topics: readonly string[];
-  /** Connected members create the group again, on brokers that create groups on first use. */
+  /** If members are connected, brokers that create groups on first use will recreate the group. */
   readonly hasMembers: boolean;
 }
 
@@ -117,7 +117,7 @@ export async function applyGroupDeletion(
   const existing = await admin.topics();
   for (const topic of topics.filter((one) => existing.includes(one))) {
     await admin.deleteTopic(topic, cluster, addresses).catch((error: unknown) => {
-      // Brokers with access rules have already deleted such a topic, with the group's offsets in it.
+      // Brokers with access rules have already deleted a POP retry topic, and deny a second deletion.
       const isGone = topic.startsWith(popRetryTopicV1(group, ''));
       const isForbidden =
         error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION;
@@ -126,7 +126,7 @@ export async function applyGroupDeletion(
   }
 }
 
-/** Groups such as `a` and `a_b` may share a retry topic. A shared topic is left out. */
+/** The retry topics that only this group uses. Groups such as `a` and `a_b` may share a retry topic. */
 async function ownRetryTopics(masters: Masters, group: string): Promise<string[]> {
   const progress = await masters.askAll(({ address }) =>
     masters.inspector.groups.progress(address, group),
@@ -143,7 +143,7 @@ async function ownRetryTopics(masters: Masters, group: string): Promise<string[]
   const own: string[] = [];
   for (const retry of new Set([retryTopic(group), ...ofPop])) {
     const readers = await readersOf(retry);
-    // A subscription alone does not make a group an owner.
+    // The group owns a retry topic only if it has offsets there. A subscription is not enough.
     const withOffsets = queues.some(({ topic }) => topic === retry) ? [group] : [];
     const users = [...readers, ...groupsOfRetries(retry, withOffsets)];
     if (users.every((user) => user === group)) own.push(retry);
@@ -158,7 +158,7 @@ async function putGroup(
   change: GroupChange,
 ): Promise<GroupSettings[]> {
   const model = withChange(findAnyConfig(onMasters) ?? newGroupConfig(group), change);
-  // A master that lacks the group refuses the removal of an attribute.
+  // Leaves out removals of attributes, because a master that lacks the group refuses them.
   const kept = [...model.attributes].filter(([name]) => !name.startsWith('-'));
   const fallback = { ...model, attributes: new Map(kept) };
   const settings: GroupSettings[] = [];

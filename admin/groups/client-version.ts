@@ -3,7 +3,7 @@
 /** The index of RocketMQ 3.9. From there on, the list has a snapshot before each release. */
 const FIRST_REGULAR = 194;
 
-/** A name such as `4.9.4`; the number itself for older versions. */
+/** Returns a name such as `4.9.4`, or the plain number for versions before 3.9. */
 export function versionName(version: number): string {
   if (version < FIRST_REGULAR) return String(version);
   const index = version - 32;

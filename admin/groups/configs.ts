@@ -1,4 +1,4 @@
-/** The settings of consumer groups. Each master has its own, and may not have the group at all. */
+/** The settings of consumer groups. Each master has its own copy, or may not have the group at all. */
 import { type GroupConfig, isOwnGroup } from '../../client/mod.ts';
 import { findNearest } from '../../config/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
@@ -24,12 +24,11 @@ export interface GroupSettings {
   readonly order: boolean;
   readonly retries: number;
   readonly retryQueues: number;
-  /** These four fields are absent unless the group has their attributes. See `GroupChange`. */
+  /** These four fields are absent unless the group has the matching attribute. See `GroupChange`. */
   readonly priorityFactor?: number;
   readonly liteParent?: string;
   readonly exclusive?: boolean;
   readonly wildcard?: boolean;
-  /** All attributes of the group; absent if it has none. */
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
@@ -62,7 +61,7 @@ export async function requireGroup(
   throw await groupNotFound(masters, group, action);
 }
 
-/** The failure for a group that no master has. It suggests a similar name. */
+/** Builds the failure for a group that no master has. The message suggests a similar name. */
 export async function groupNotFound(
   masters: Masters,
   group: string,
@@ -99,7 +98,7 @@ export function settingsOf(
 }
 
 function attributeSettingsOf(config: GroupConfig): Partial<GroupSettings> {
-  // After a change, the config still names the attributes that were removed.
+  // After a change, the config still lists the removed attributes, with the prefix `-`.
   const attributes = [...config.attributes].filter(([name]) => !name.startsWith('-'));
   const liteParent = groupAttribute(config, 'lite.bind.topic');
   return {

@@ -10,7 +10,7 @@ import { findLiteLag, type GroupLiteLag } from './lite-lag.ts';
 import { readConnections } from './members.ts';
 
 export interface GroupSummary extends Omit<GroupLag, 'queues'> {
-  /** The topics in which the group has offsets or lite topics, without retry topics. */
+  /** The topics in which the group has offsets or lite topics. Retry topics are excluded. */
   readonly topics: readonly string[];
   readonly members: number;
 }
@@ -22,7 +22,7 @@ export interface GroupDescription extends GroupLag {
   readonly settings: readonly GroupSettings[];
   readonly members: readonly GroupMember[];
   readonly topics: readonly TopicLag[];
-  /** Present only if the group consumes lite topics. `lag` includes this lag. */
+  /** Present only if the group consumes lite topics. `lag` includes the lag in lite topics. */
   readonly lite?: GroupLiteLag;
 }
 
@@ -96,7 +96,7 @@ export async function describeGroup(
   };
 }
 
-/** A member is connected to several masters. */
+/** Removes duplicates, which occur because a member is connected to several masters. */
 function distinctMembers(connections: readonly GroupMembers[]): GroupMember[] {
   const all = connections.flatMap(({ members }) => members);
   return [...new Map(all.map((member) => [member.clientId, member])).values()];

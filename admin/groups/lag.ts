@@ -13,7 +13,6 @@ export interface QueueLag extends MessageQueue {
 export interface GroupLag {
   readonly group: string;
   readonly lag: number;
-  /** Messages consumed per second. */
   readonly tps: number;
   /** Empty if the group has consumed nothing. */
   readonly queues: readonly QueueLag[];

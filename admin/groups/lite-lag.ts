@@ -1,4 +1,4 @@
-/** The lag of a group in its lite topics. The group has no offsets in their parent topic. */
+/** The lag of a group in its lite topics. Such a group has no offsets in the parent topic. */
 import {
   type ByBroker,
   type LiteLag,
@@ -14,18 +14,18 @@ import { type GroupLag, readGroupLag, sumLag } from './lag.ts';
 
 export interface GroupLiteLag extends LiteLag {
   readonly parentTopic: string;
-  /** The longest wait comes first. */
+  /** Sorted by waiting time, longest first. */
   readonly liteTopics: Readonly<ByBroker<LiteTopicLag>>;
 }
 
-/** Like `readGroupLag`, with the lag in lite topics. */
+/** Like `readGroupLag`, but includes the lag in lite topics. */
 export async function readProgress(
   connection: Connection,
   group: string,
   topic?: string,
 ): Promise<GroupLag & { readonly lite?: GroupLiteLag }> {
   const masters = await lookUpMasters(connection);
-  // A broker may tell the progress of a group and refuse its settings.
+  // A broker may allow the caller to read a group's progress, but not the group's settings.
   const onMasters = await readGroup(masters, group).catch((error: unknown) => {
     if (error instanceof RemoteRefusal) return [];
     throw error;
@@ -34,13 +34,13 @@ export async function readProgress(
   if (lite === undefined || (topic ?? lite.parentTopic) !== lite.parentTopic) {
     return readGroupLag(connection, group, { topic });
   }
-  // If asked about the parent topic by name, brokers would count all its messages as lag.
+  // Asks about all topics. Asked about the parent topic, brokers would count all its messages as lag.
   const all = await readGroupLag(connection, group);
   const queues = all.queues.filter((queue) => queue.topic === (topic ?? queue.topic));
   return { ...all, lag: sumLag(queues) + lite.lag, queues, lite };
 }
 
-/** Undefined unless the group has `lite.bind.topic`. */
+/** Returns undefined unless the group has the attribute `lite.bind.topic`. */
 export async function readLiteLag(
   connection: Connection,
   group: string,

@@ -26,7 +26,7 @@ import { type QueueLag, readGroupLag, sumLag } from './lag.ts';
 
 /** RocketMQ's limit: a member hangs if it holds messages and has finished none for this long. */
 export const HANG_MS = 60_000;
-/** A Java client cuts the name of the group in the names of its threads. */
+/** A Java client truncates the group name to this length in the names of its threads. */
 const THREAD_GROUP_LENGTH_MAX = 100;
 
 export interface MembersQuery extends ClusterSelection {
@@ -38,20 +38,20 @@ export interface MembersReport {
   readonly group: string;
   /** Sorted by client id. */
   readonly members: readonly MemberReport[];
-  /** A queue that a canary member consumes appears a second time, with the lag of the canary. */
+  /** A queue that a canary member consumes is listed a second time, with the canary's lag. */
   readonly queues: readonly QueueAssignment[];
 }
 
 export interface MemberReport extends GroupMember {
-  /** The member's number of queues. This field and the next three are null if it gave no report. */
+  /** Number of queues. This field and the next three are null if the member sent no report. */
   readonly queues: number | null;
   readonly lag: number | null;
   readonly startTimestamp: number | null;
   readonly isHanging: boolean | null;
-  /** The member's successes and failures by topic; empty if it does not count them. */
+  /** The member's successes and failures by topic. Empty if the member does not count them. */
   readonly work: readonly TopicConsumeStats[];
   readonly stacks: string | null;
-  /** Why the member or its broker refused to report; null if it reported or did not answer. */
+  /** Why the member or its broker refused to report. Null if there was a report or no answer. */
   readonly refusal: string | null;
 }
 
@@ -123,7 +123,10 @@ export function isHanging(
   return unfinished > 0 && nowMs - lastConsumeTimestamp > HANG_MS;
 }
 
-/** A Java client lists all threads of its process, in no order and with an empty line after each. */
+/**
+ * Moves the message handlers' threads to the front of a thread dump. A Java client lists all its
+ * threads, unsorted, with an empty line after each.
+ */
 export function withHandlersFirst(stacks: string, group: string): string {
   const prefix = `ConsumeMessageThread_${group.slice(0, THREAD_GROUP_LENGTH_MAX)}_`;
   const rankOf = (thread: string): number =>
@@ -132,7 +135,7 @@ export function withHandlersFirst(stacks: string, group: string): string {
   return threads.toSorted((left, right) => rankOf(left) - rankOf(right)).join('');
 }
 
-/** Makes no request for a group without a canary rule. */
+/** Reads the state of the canary. Sends no request if the group has no canary rule. */
 async function findCanary(
   masters: Masters,
   onMasters: readonly GroupOnMaster[],
@@ -145,7 +148,7 @@ async function findCanary(
   return sumCanary((await Promise.all(asked)).filter(({ state }) => state !== undefined));
 }
 
-/** Each member once, with one of the masters to which it is connected. */
+/** Lists each member once, together with one of the masters to which it is connected. */
 async function connectedMembers(masters: Masters, group: string): Promise<ConnectedMember[]> {
   const byId = new Map<string, ConnectedMember>();
   for (const { master, members } of await readConnections(masters, group)) {

@@ -44,7 +44,7 @@ export interface OffsetMove extends MessageQueue {
   readonly offsetBefore: number | null;
   readonly offsetAfter: number;
   readonly lagAfter: number;
-  /** What a POP group has received before `offsetBefore` and not acknowledged. A reset drops it. */
+  /** Messages before `offsetBefore` that were popped but not acknowledged. A reset drops them. */
   readonly inFlight?: InFlight;
 }
 
@@ -75,7 +75,7 @@ export async function previewOffsetReset(
   return { group, moves, onMasters };
 }
 
-/** Sets the offsets of the preview, even if the group has consumed more since. */
+/** Sets the offsets from the preview, even if the group has consumed more messages since then. */
 export async function applyOffsetReset(
   connection: Connection,
   preview: OffsetResetPreview,
@@ -98,7 +98,8 @@ export async function applyOffsetReset(
 
 /**
  * Sets where a group starts in the queues that it has not consumed yet. Never moves an existing offset,
- * because other members would repeat or miss messages: if an offset differs, nothing is changed.
+ * because other members would repeat or miss messages. If an existing offset differs, nothing is
+ * changed.
  */
 export async function setStartOffsets(
   connection: Connection,
@@ -117,10 +118,13 @@ export async function setStartOffsets(
   }
 }
 
-/** Without this setting, a broker resets only all queues, only to a time, and only with members. */
+/**
+ * Throws if a broker has `useServerSideResetOffset=false`. Such a broker can only reset all queues at
+ * once, only to a time, and only while members are connected.
+ */
 async function requireServerSideReset(masters: Masters): Promise<void> {
   const unable = await masters.askAll(async ({ address, brokerName }) => {
-    // A reset needs no right to read the settings, and the users of a tenant never have it.
+    // Skips the check if the caller may not read settings, which is always true for a tenant's users.
     const settings = await masters.admin.brokerConfig(address).catch((error: unknown) => {
       if (error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION) {
         return undefined;
@@ -152,7 +156,7 @@ function withPopState(move: OffsetMove, state: PopQueueState | undefined): Offse
   return { ...move, offsetBefore, inFlight: { count: state.inFlight, oldestOffset } };
 }
 
-/** A broker refuses an offset in a queue that consumers may not read. */
+/** Leaves out queues that consumers may not read, because a broker refuses offsets for them. */
 async function selectQueues(
   masters: Masters,
   { topic, queue }: OffsetReset,

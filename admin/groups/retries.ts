@@ -1,4 +1,4 @@
-/** How often, and after which delays, a group receives a message again that it failed to consume. */
+/** How often, and after which delays, a group retries a message that it failed to consume. */
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
@@ -8,12 +8,11 @@ import { type GroupOnMaster, requireGroup } from './configs.ts';
 /** The delay level of the first retry; each further retry has the next level. */
 const FIRST_LEVEL = 3;
 
-/** The retries of a group on one broker. */
 export interface RetrySchedule {
   readonly group: string;
   readonly brokerName: string;
   readonly retries: number;
-  /** With 0, a message is dropped at its first failure. */
+  /** If 0, a message is dropped after its first failure. */
   readonly retryQueues: number;
   readonly order: boolean;
   /** The delay before each retry, such as `10s`. Further retries repeat the last delay. */
@@ -31,7 +30,7 @@ export async function describeRetries(
   return (await Promise.all(onMasters.map((one) => readSchedule(connection, one)))).flat();
 }
 
-/** The delays before the retries, up to the highest level. */
+/** The delay before each retry. The list ends at the highest delay level. */
 export function waitsOf(levels: readonly string[], retries: number): string[] {
   return levels.slice(FIRST_LEVEL - 1).slice(0, retries);
 }

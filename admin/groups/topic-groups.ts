@@ -11,7 +11,7 @@ export async function groupsOfTopic(
   topic: string,
 ): Promise<string[]> {
   const listed = await inspector.groupsOf(address, topic);
-  // RocketMQ 5.3 lists the topic itself in place of the groups that have an offset in it.
+  // RocketMQ 5.3 returns the topic's own name instead of the groups that have offsets in it.
   const offsets = listed.includes(topic) ? await direct.consumerOffsets(address) : [];
   const committed = offsets.filter((offset) => offset.topic === topic).map(({ group }) => group);
   const others = listed.filter((group) => group !== topic);

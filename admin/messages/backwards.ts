@@ -1,6 +1,6 @@
 /**
- * Reads the last messages before an offset. Brokers read only forwards, and a compacted queue may
- * have holes of any size, so the stretch that is read grows while it is too empty.
+ * Reads the last messages before an offset. Brokers read only forwards, and a compacted queue may have
+ * gaps of any size. So the range that is read grows as long as it has too few messages.
  */
 import type { OffsetRange } from '../../client/mod.ts';
 
@@ -17,7 +17,7 @@ export async function readBackwards<T extends { readonly queueOffset: number }>(
     const from = Math.max(start, to - width);
     const all = await read({ from, to, count: count + 1 });
     const some = all.filter(({ queueOffset }) => queueOffset >= from);
-    // With more than `count` messages, the end of the stretch may not have been read.
+    // If there are more than `count` messages, the read may have missed the last ones: halve the range.
     if (some.length > count) width = Math.floor((to - from) / 2);
     else [found, to, width] = [[...some, ...found], from, width * GROWTH];
   }

@@ -1,11 +1,11 @@
-/** A `Connection` gives bodies as they are stored. Code that needs the original asks for it here. */
+/** Decompresses message bodies. A `Connection` returns bodies as they are stored. */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { Failure, inflateInTurn } from '../../protocol/mod.ts';
 import type { Connection } from '../connection.ts';
 
 const ADDED_MIB_MAX = 256;
 
-/** The result may have 64 MiB, so a server must finish with one body before it asks for the next. */
+/** A decompressed body can be 64 MiB, so a server must process only one body at a time. */
 export async function withPlainBody(
   { runtime }: Pick<Connection, 'runtime'>,
   message: ReceivedMessage,
@@ -17,7 +17,7 @@ export async function withPlainBody(
   return body instanceof Error ? { ...rest, bodyError: body.message } : { ...rest, body };
 }
 
-/** For a command that prints all bodies. Throws a `Failure` if they would fill the memory. */
+/** Decompresses all bodies, for a command that prints them. Throws a `Failure` if they are too big. */
 export async function withPlainBodies(
   connection: Pick<Connection, 'runtime'>,
   messages: readonly ReceivedMessage[],

@@ -10,7 +10,7 @@ import type { Connection } from '../connection.ts';
 
 export interface ConsumeNowRequest {
   readonly group: string;
-  /** If absent, the member with the lowest client id. */
+  /** The default is the member with the lowest client id. */
   readonly clientId?: string | undefined;
   readonly message: ReceivedMessage;
 }
@@ -30,7 +30,7 @@ export async function consumeNow(
   { group, clientId: wanted, message }: ConsumeNowRequest,
 ): Promise<ConsumeNowResult> {
   requireGroupName(group);
-  // Only the broker that stores the message can hand it over.
+  // Only the broker that stores the message can pass it to a member.
   const address = (await lookUpMasters(connection)).addressOf(message);
   const found = await connection.direct.findMembers(address, group);
   const names = (found?.members ?? []).map((member) => member.clientId).toSorted();

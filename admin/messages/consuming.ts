@@ -1,7 +1,7 @@
 /**
- * Receives the messages of a topic as they arrive. Without a group, this only reads and changes nothing
- * on the brokers. With a group, it consumes as a member, so the other members do not receive these
- * messages; exactly the messages that the listener has received are committed.
+ * Receives the messages of a topic as they arrive. If no group is given, it only reads and changes
+ * nothing on the brokers. If a group is given, it consumes as a member, so the other members do not get
+ * these messages. It commits exactly the messages that the listener has received.
  */
 import { Consumer, Reader, type ReceivedMessage, type StartFrom } from '../../client/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -14,9 +14,9 @@ const BATCH_MESSAGES = 32;
 export interface ConsumeRequest {
   readonly topic: string;
   readonly group?: string | undefined;
-  /** `TagA || TagB` */
+  /** A tag expression such as `TagA || TagB`. */
   readonly tag?: string | undefined;
-  /** By default the first message. Refused for a group that already has other offsets. */
+  /** Where to start; by default at the first message. Refused if the group has different offsets. */
   readonly from?: StartFrom | undefined;
   /** Ends after this many messages. */
   readonly count?: number | undefined;
@@ -27,9 +27,8 @@ export interface ConsumeRequest {
 export interface ConsumeListener {
   readonly signal: AbortSignal;
   readonly onMessage: (message: ReceivedMessage) => void;
-  /** Called when the client has started. */
   readonly onStart?: () => void;
-  /** Receives errors after which the client retries. Each is reported once until a message arrives. */
+  /** Gets errors after which the client retries. An error is not repeated until a message arrives. */
   readonly onError?: (error: Error) => void;
 }
 
@@ -159,7 +158,7 @@ async function startConsumer(
     batchMessages: Math.min(count ?? BATCH_MESSAGES, BATCH_MESSAGES),
     onMessage: async (message, signal) => {
       consumption.deliver(message);
-      // Blocking on the last message leaves the messages after it to other members.
+      // Blocks on the last wanted message, so that later messages are left for other members.
       if (consumption.isCountReached) await aborted(signal);
     },
     onError: (error) => consumption.report(error),

@@ -16,9 +16,9 @@ import type { Connection } from '../connection.ts';
 import { withPlainBody } from './bodies.ts';
 import { byStoreTime } from './list.ts';
 
-/** A broker answers a search with the newest hits, and stops before it would exceed these limits. */
+/** A broker returns the newest matches of a search, up to these limits. */
 const ANSWER_MAX = { messages: 32, bytes: 8 * 2 ** 20 };
-/** The default `maxMessageSize`, plus the parts of a record besides its body. */
+/** The default `maxMessageSize`, plus room for the other parts of a record. */
 const RECORD_BYTES_MAX = 4 * 2 ** 20 + 2 ** 16;
 /** The topics in which a broker keeps a message before it reaches its own topic. */
 export const HOLDING_TOPICS = new Set([
@@ -39,7 +39,7 @@ export interface SearchedCluster {
 export interface Copies {
   /** Sorted by store time. */
   readonly all: readonly ReceivedMessage[];
-  /** Whether a broker may have more copies. */
+  /** Whether a broker may have more copies than it returned. */
   readonly isCut: boolean;
 }
 
@@ -68,7 +68,7 @@ export function targetOf({ properties, topic }: ReceivedMessage): string {
   return HOLDING_TOPICS.has(topic) ? (properties.get(PROPERTY.REAL_TOPIC) ?? topic) : topic;
 }
 
-/** A client can give its message any id, so copies for topics that are not visible are left out. */
+/** Leaves out copies in topics that the caller may not see, because a client can choose any id. */
 export async function searchCopies(
   { inspector, isVisible }: Connection,
   masters: readonly BrokerProcess[],
@@ -84,7 +84,7 @@ export async function searchCopies(
   return joined(found.map((all) => ({ all: all.filter(isShown), isCut: mayBeCut(all) })));
 }
 
-/** Whether a broker may have left hits out of this answer to a search by id or key. */
+/** Whether a broker may have truncated this result of a search by id or key. */
 export function mayBeCut(hits: readonly ReceivedMessage[]): boolean {
   let bytes = RECORD_BYTES_MAX;
   for (const { body, properties } of hits) {
@@ -93,7 +93,7 @@ export function mayBeCut(hits: readonly ReceivedMessage[]): boolean {
   return hits.length >= ANSWER_MAX.messages || bytes > ANSWER_MAX.bytes;
 }
 
-/** For topics that a broker may not have, or that the user may not read. */
+/** Like `searchCopies`, but tolerates topics that are missing or that the user may not read. */
 export async function searchIfAllowed(
   connection: Connection,
   masters: readonly BrokerProcess[],
@@ -110,7 +110,7 @@ export async function searchIfAllowed(
   );
 }
 
-/** The copies that have waited for a delay or a timer: before the first delivery, or for a retry. */
+/** Finds the copies in the delay and timer topics, stored before the first delivery or for a retry. */
 export async function readWaitingCopies(
   connection: Connection,
   { masters }: SearchedCluster,
@@ -125,8 +125,9 @@ export async function readWaitingCopies(
 }
 
 /**
- * All messages of a batch have the same id, so the id alone does not identify the original of a copy. A
- * consumer that sends a message back may compress it in another way.
+ * Keeps the copies that have the same body as the message. The id is not enough, because all messages
+ * of a batch share it. Bodies are compared decompressed, because a consumer that sends a message back
+ * may compress it differently.
  */
 export async function selectSameContent(
   connection: Pick<Connection, 'runtime'>,

@@ -1,7 +1,8 @@
 /**
  * The state of a message in one group, derived from what the brokers store. If the group failed to
- * consume it, there are copies among the group's retries or dead letters. A Java client may send these
- * to any broker. The group's position counts as success only if a complete search finds no copy.
+ * consume the message, copies exist among the group's retries or dead letters. A Java client may send
+ * those copies to any broker. So a message behind the group's offset counts as consumed only if a
+ * complete search finds no copy.
  */
 import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
@@ -25,9 +26,8 @@ import {
 } from './copies.ts';
 import { failuresOf } from './origin.ts';
 
-/** The state of a message in one group, with its evidence. */
 export type Delivery =
-  /** `retry` is null if the group passed the message without a retry. */
+  /** `retry` is null if the group consumed the message without a retry. */
   | { readonly state: 'consumed'; readonly retry: number | null }
   | {
       readonly state: 'not yet';
@@ -45,8 +45,8 @@ export type Delivery =
     }
   | { readonly state: 'dead letter'; readonly failures: number; readonly failedTimestamp: number }
   /**
-   * The group consumes in broadcast mode, so only its members know their offsets. Or the group has
-   * passed the message, and the search for failures is incomplete.
+   * Either the group consumes in broadcast mode, so only its members know their offsets, or the group's
+   * offset is past the message but the search for failures was incomplete.
    */
   | { readonly state: 'not known'; readonly isSearchIncomplete?: true };
 
@@ -59,14 +59,14 @@ export interface MessageInGroup {
   readonly waiting: Copies;
 }
 
-/** The copies that failures in one group have left, each list sorted by store time. */
+/** The copies that were stored because one group failed. Each list is sorted by store time. */
 export interface FailureCopies {
-  /** The copies that were stored at a failure, to wait for the retry. POP groups have none. */
+  /** The copies that were stored after a failure, to wait for the retry. POP groups have none. */
   readonly delayed: readonly ReceivedMessage[];
   /** The copies that were stored when a retry was due. */
   readonly retried: readonly ReceivedMessage[];
   readonly dead: readonly ReceivedMessage[];
-  /** False if a broker is silent, or has more copies with the message's id than it returns. */
+  /** False if a broker did not answer, or has more copies with this id than it returned. */
   readonly isComplete: boolean;
 }
 
@@ -81,7 +81,7 @@ export async function readDelivery(
     readFailureCopies(connection, tracked),
   ]);
   if (members?.messageModel === 'BROADCASTING') return { delivery: { state: 'not known' }, copies };
-  // An unfinished earlier message holds the offset back, even if this message has already failed.
+  // Failures come first: an earlier message can hold the offset back although this one has failed.
   const afterFailure = await findDeliveryAfterFailure(connection, tracked, copies);
   const delivery = afterFailure ?? deliveryAt(position, members, message);
   if (delivery.state !== 'consumed' || copies.isComplete) return { delivery, copies };
@@ -93,7 +93,7 @@ interface Position {
   readonly messagesBefore: number;
 }
 
-/** A POP group's offset passes a message at its delivery, so the POP state is checked first. */
+/** Checks the POP state first, because a POP group's offset moves on delivery, before the ack. */
 async function readPosition(
   { direct, inspector }: Connection,
   { group, master: { address } }: MessageInGroup,
@@ -112,7 +112,7 @@ async function readPosition(
   };
 }
 
-/** Undefined unless the group gets the message from a lite topic. */
+/** Returns undefined unless the group gets the message from a lite topic. */
 async function findLitePosition(
   inspector: Connection['inspector'],
   { address, group }: { readonly address: string; readonly group: string },
@@ -196,7 +196,7 @@ function deliveryAt(
   return { state: 'consumed', retry: null };
 }
 
-/** The group's tag expression, if it does not match the message. */
+/** Returns the group's tag expression if that expression excludes the message. */
 function findExcludingExpression(
   members: GroupMembers | undefined,
   { tags, topic }: ReceivedMessage,

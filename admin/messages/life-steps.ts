@@ -4,7 +4,7 @@ import { HALF_TOPIC, PROPERTY } from '../../protocol/mod.ts';
 import type { Delivery, FailureCopies } from './delivery.ts';
 import { failuresOf } from './origin.ts';
 
-/** In the order in which they can happen within one attempt. */
+/** The kinds of steps, in the order in which they can happen within one attempt. */
 const KINDS = [
   'born',
   'prepared',
@@ -28,7 +28,7 @@ const KINDS = [
 
 export interface LifeStep {
   readonly kind: (typeof KINDS)[number];
-  /** By the producer's clock for `born`, and by the client's for steps from a trace. */
+  /** Uses the producer's clock for `born`, and the client's clock for steps from a trace. */
   readonly timestamp: number | null;
   /** Null for the steps before the message reaches its consumer groups. */
   readonly group: string | null;
@@ -36,7 +36,7 @@ export interface LifeStep {
   readonly durationMs: number | null;
   /** The number of the delivery or transaction check, from 1. */
   readonly attempt: number | null;
-  /** False for an inferred step: an offset shows that a group passed a message, but not when or why. */
+  /** False if the step is inferred from an offset, which does not show when or why it happened. */
   readonly isRecorded: boolean;
 }
 
@@ -46,11 +46,11 @@ export interface TracedRecord {
 }
 
 export interface BeforeGroups {
-  /** Any copy of the message: all copies have the same birth time and host. */
+  /** Any copy of the message. All copies have the same creation time and producer host. */
   readonly message: ReceivedMessage;
-  /** The copies in which the message waited for its transaction or its time, by store time. */
+  /** The copies stored while the message waited for its commit or due time, sorted by store time. */
   readonly held: readonly ReceivedMessage[];
-  /** The message in its topic, or what is known if it is not there. */
+  /** The message as stored in its topic, or, if it is not there, what happened to it. */
   readonly outcome: ReceivedMessage | 'waiting' | 'rolledBack' | 'recalled' | 'unknown';
 }
 
@@ -101,7 +101,7 @@ export function stepsInGroup(
   );
   const isInFlight = delivery.state === 'not yet' && delivery.isInFlight === true;
   const last = LAST_STEPS[delivery.state];
-  // A trace knows more than an offset, which is committed some seconds later.
+  // A trace is more current than the offset, which is committed a few seconds later.
   const isFinished = attempts.at(-1)?.kind === 'consumed';
   return [
     ...attempts,
@@ -119,7 +119,7 @@ function transactionEnd({ record, host }: TracedRecord): LifeStep[] {
   return [recorded('rolledBack', record.timestamp, { host })];
 }
 
-/** A broker stores a half message again whenever it asks the producer. */
+/** Derives a check from a half message. A broker stores a new copy each time it asks the producer. */
 function transactionCheck(half: ReceivedMessage): LifeStep[] {
   const attempt = Number(half.properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
   return attempt > 0 ? [{ ...storedStep('checked', half), attempt }] : [];
@@ -144,7 +144,7 @@ function tracedAttempts(group: string, trace: readonly TracedRecord[]): LifeStep
   });
 }
 
-/** A POP retry shows only that the delivery before it was not acknowledged in time. */
+/** Derives attempts from stored copies. A POP retry only shows that an ack did not come in time. */
 function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
   const firstPop = Number(retried[0]?.properties.get(PROPERTY.FIRST_POP_TIME) ?? 0);
   // The last copy of a POP message is not delivered: the proxy makes it a dead letter.
@@ -160,7 +160,7 @@ function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
   ].filter(({ attempt }) => (attempt ?? 0) <= attemptsMax);
 }
 
-/** If several sources report a step, the first counts. Members of a broadcast differ by host. */
+/** Keeps the first of duplicate steps, and all traced steps: in a broadcast, each host has its own. */
 function distinct(steps: readonly LifeStep[]): LifeStep[] {
   return [...Map.groupBy(steps, ({ kind, attempt }) => `${kind} ${attempt}`).values()].flatMap(
     (same) => same.filter((step, at) => at === 0 || isTraced(step)),

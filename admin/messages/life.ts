@@ -1,8 +1,9 @@
 /**
- * The life of one message, from its producer to each consumer group. It is read from the copies that
+ * The life of one message, from its producer to each consumer group. It is derived from the copies that
  * the brokers store, so it needs no traces. Traces add hosts and durations.
  *
- * Clients choose ids and origins. So a copy or a trace counts only if its own topic or group is visible.
+ * A client can choose any id and origin. So a copy or trace is used only if the caller may see its
+ * topic or group.
  */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
@@ -49,7 +50,7 @@ import { originOf, resendIdOf } from './origin.ts';
 import { readTraceRecords } from './trace.ts';
 import { askGroups } from './tracking.ts';
 
-/** A group costs about seven requests. */
+/** Maximum number of groups to examine. Each group costs about seven requests. */
 const GROUPS_MAX = 100;
 
 export interface LifeQuery {
@@ -58,10 +59,10 @@ export interface LifeQuery {
 }
 
 export interface MessageLife {
-  /** First the steps without a group, then those of each group, each part in its order. */
+  /** The steps without a group come first, then the steps of each group, in the order they happened. */
   readonly steps: readonly LifeStep[];
   readonly groups: readonly { readonly group: string; readonly delivery: Delivery }[];
-  /** How many groups of the topic are left out, because there are too many. */
+  /** Number of the topic's groups that are left out because there are too many. */
   readonly groupsOmitted: number;
   readonly hasTrace: boolean;
   /** The broker groups that could not be searched. */
@@ -75,7 +76,7 @@ interface MessageAtMaster {
   readonly message: ReceivedMessage;
 }
 
-/** `message` may be any copy: a dead letter, a retry, a half message or one that waits for its time. */
+/** `message` may be any copy: a dead letter, a retry, a half message or a delayed message. */
 export async function readMessageLife(
   connection: Connection,
   message: ReceivedMessage,
@@ -144,7 +145,10 @@ async function findOriginal({
   );
 }
 
-/** A POP retry names its origin only in its topic, `%RETRY%group_topic`, and names may contain `_`. */
+/**
+ * The topics that the message may have come from. There can be several, because a POP retry shows its
+ * origin only in the name `%RETRY%group_topic`, and both names may contain `_`.
+ */
 function possibleOrigins(message: ReceivedMessage): string[] {
   const target = targetOf(message);
   if (isDeadLetterTopic(target)) return [originOf(message)];
@@ -154,7 +158,7 @@ function possibleOrigins(message: ReceivedMessage): string[] {
   return named === undefined || isRetryTopic(named) ? endings : [named];
 }
 
-/** A trace is optional: its topic may be missing, forbidden, or on a broker that is down. */
+/** Tolerates a trace topic that is missing, forbidden, or on a broker that is down. */
 async function readTrace(
   { connection, message }: MessageAtMaster,
   traceTopic: string,
@@ -208,11 +212,11 @@ async function readOutcome(
     return 'waiting';
   }
   const isGivenUp = givenUp.all.some((copy) => targetOf(copy) === target);
-  // If the index lacks the half message, it would lack the committed message too.
+  // If the index lacks the half message, it would lack a commit too, so the outcome is unknown.
   return open.isCut || isGivenUp || halves.length === 0 ? 'unknown' : 'rolledBack';
 }
 
-/** The group whose retry or dead letter was given comes first, so that it is never left out. */
+/** If the given message is a retry or dead letter, its group comes first and is never left out. */
 async function selectGroups(
   { connection, master, message }: MessageAtMaster,
   original: ReceivedMessage | undefined,

@@ -1,4 +1,4 @@
-/** Lists the messages of a topic by time or offset. Keeps `count + 1` of each queue at most. */
+/** Lists a topic's messages by time or offset. Holds at most `count + 1` messages per queue. */
 import type { OffsetRange, ReceivedMessage, StartFrom } from '../../client/mod.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
@@ -27,7 +27,7 @@ export interface MessageList {
   readonly messages: readonly ReceivedMessage[];
   /** Whether the range has newer messages than these. */
   readonly hasMore: boolean;
-  /** The number of all messages in the selected queues, even outside the range. */
+  /** Total number of messages in the selected queues, including those outside the range. */
   readonly total: number;
 }
 

@@ -11,7 +11,9 @@ export function originOf(letter: DeadLetterFields): string {
   return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
 }
 
-/** With POP, `reconsumeTimes` also counts the last delivery, which the proxy did not pass on. */
+/**
+ * Number of failures. For POP, `reconsumeTimes` also counts a last delivery that the proxy held back.
+ */
 export function failuresOf(letter: DeadLetterFields): number {
   return letter.reconsumeTimes - (findPopOrigin(letter) === undefined ? 0 : 1);
 }
@@ -24,7 +26,7 @@ export function resendIdOf({ offsetMessageId }: ReceivedMessage): string {
   return offsetMessageId;
 }
 
-/** A dead letter of a POP group names its retry topic, whose name ends with the original topic. */
+/** Finds the origin of a POP dead letter: the name of its retry topic ends with the original topic. */
 function findPopOrigin({ properties, topic }: DeadLetterFields): string | undefined {
   const group = topic.slice(deadLetterTopic('').length);
   const from = properties.get(PROPERTY.RETRY_TOPIC) ?? '';

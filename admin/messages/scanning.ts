@@ -1,7 +1,7 @@
 /**
- * Reads the queues of a topic in the order of store time, forwards or backwards, and keeps the
- * messages that pass a filter. One call has a budget of messages, bytes and time; its result says
- * where the next call goes on. No body is kept unless the caller keeps it.
+ * Reads the queues of a topic in the order of store time, forwards or backwards, and returns the
+ * messages that pass a filter. One call has a budget of messages, bytes and time. Its result says where
+ * the next call continues. Bodies are dropped unless the caller keeps them.
  */
 import {
   type OffsetRange,
@@ -21,20 +21,20 @@ import { readBackwards } from './backwards.ts';
 import { withPlainBody } from './bodies.ts';
 
 const BUDGET = { messages: 20_000, bytes: 64 * 2 ** 20, ms: 1000 };
-/** One read of a queue takes this many messages, or fewer if they are large. */
+/** The limits for one read from a queue. */
 const READ = { messages: 32, bytes: 256 * 2 ** 10 };
 const QUEUES_AT_ONCE = 4;
 
 export interface MessageFilter {
-  /** `TagA || TagB` */
+  /** A tag expression such as `TagA || TagB`. */
   readonly tag?: string | undefined;
-  /** A part of the body or of a key. */
+  /** Text to look for in the body and the keys. */
   readonly text?: string | undefined;
-  /** An SQL92 expression of properties. */
+  /** An SQL92 expression over the message's properties. */
   readonly sql?: string | undefined;
 }
 
-/** Offsets by `brokerName:queueId`: of the next message, or one higher when reading backwards. */
+/** The offset of the next message by `brokerName:queueId`. When reading backwards, that offset + 1. */
 type Positions = ReadonlyMap<string, number>;
 
 export interface MessageScan extends MessageFilter {
@@ -45,7 +45,7 @@ export interface MessageScan extends MessageFilter {
   readonly toTimestamp?: number | undefined;
   readonly positions: Positions;
   readonly count: number;
-  /** Whether `keep` needs the original bodies. */
+  /** Whether `keep` needs decompressed bodies. */
   readonly withBodies?: boolean;
 }
 
@@ -67,12 +67,12 @@ interface Entry<T> {
 
 interface Lane<T> {
   readonly queue: QueueStatus;
-  /** The messages before this position have been taken. */
+  /** The scan has processed the messages before this position. */
   position: number;
-  /** The messages before this position have been read. */
+  /** The messages before this position have been fetched from the broker. */
   readPosition: number;
   readCount: number;
-  /** The messages that were read and not yet taken; the next one is at the end of the array. */
+  /** Fetched messages that are not processed yet. The next message is at the end of the array. */
   entries: Entry<T>[];
 }
 
@@ -88,8 +88,8 @@ export async function scanMessages<T>(
 }
 
 /**
- * Yields all selected messages, one queue after another, and holds only a few in memory. Throws at once
- * if the filter is malformed.
+ * Yields all selected messages, queue by queue, and holds only a few in memory. Throws at once if the
+ * filter is malformed.
  */
 export function readAllMessages(
   masters: Masters,
@@ -185,7 +185,7 @@ class Scanner<T> {
     return offsetAt(this.#masters, queue, new Date(timestamp));
   }
 
-  /** Afterwards the lane has a message or is at its end. */
+  /** Fetches until the lane has a message or has reached the end of its queue. */
   async #fill(lane: Lane<T>): Promise<void> {
     const { isForwards } = this.#scan;
     const { queue, readPosition: at, readCount: count } = lane;
@@ -213,7 +213,7 @@ class Scanner<T> {
     lane.readCount = Math.min(READ.messages, 4 * count, Math.ceil(READ.bytes / largest));
   }
 
-  /** An inflated body lives only as long as this call. */
+  /** Applies the filter. A decompressed body is released when this call returns. */
   async #examine(stored: ReceivedMessage): Promise<{ kept?: T | undefined; bytes: number }> {
     if (!this.#filter.passesProperties(stored)) return { bytes: stored.body.length };
     const { withBodies = false, text = '' } = this.#scan;
@@ -222,7 +222,7 @@ class Scanner<T> {
     return { kept, bytes: message.body.length };
   }
 
-  /** The lane whose message comes next; undefined if no lane has a message in the range of time. */
+  /** The lane whose message comes next. Undefined if no lane has a message in the time range. */
   #findNext(): Lane<T> | undefined {
     const { isForwards, fromTimestamp = -Infinity, toTimestamp = Infinity } = this.#scan;
     let best: Lane<T> | undefined;

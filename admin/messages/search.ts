@@ -9,7 +9,7 @@ const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
 export interface MessageLookup {
   /** The id that the producer assigned, or the offset id that the broker assigned. */
   readonly id: string;
-  /** Needed for the producer's id. */
+  /** Required if `id` was assigned by the producer. */
   readonly topic?: string | undefined;
 }
 
@@ -31,7 +31,7 @@ export function findMessagesByKey(
   return search.findByKey(query);
 }
 
-/** The newest message comes first. Pages that hold no message are skipped. */
+/** Returns one page of results, newest first. Empty pages are skipped. */
 export async function findMessagePage(
   { search }: Connection,
   query: PageQuery,
@@ -47,7 +47,7 @@ async function findMessagesById(
   { search }: Connection,
   { id, topic }: MessageLookup,
 ): Promise<ReceivedMessage[]> {
-  // A producer may choose any id, even one that looks like an offset id.
+  // Tries the producer's id first, because a producer may choose an id that looks like an offset id.
   const byProducer = topic === undefined ? [] : await search.findById(topic, id);
   if (byProducer.length > 0 || (topic !== undefined && !OFFSET_ID.test(id))) return byProducer;
   const stored = await search.findByOffsetId(id);

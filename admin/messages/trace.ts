@@ -10,9 +10,9 @@ import type { Connection } from '../connection.ts';
 import { isTopicMissing } from '../topics/description.ts';
 import { withPlainBody } from './bodies.ts';
 
-/** The most messages that a broker returns for one key. */
+/** Maximum number of messages that a broker returns for one key. */
 const MESSAGES_MAX = 64;
-/** The default `maxMessageSize`. A trace that inflates to more is left out. */
+/** The default `maxMessageSize`. A trace message that decompresses to a larger size is skipped. */
 const BODY_BYTES_MAX = 4 * 2 ** 20;
 
 export interface TraceQuery {
@@ -22,7 +22,7 @@ export interface TraceQuery {
   readonly traceTopic: string;
 }
 
-/** One attempt of a consumer. */
+/** One attempt of a consumer to process the message. */
 export interface ConsumeStep extends ConsumeStartedRecord {
   /** Undefined if the consumer is still working, or stopped without writing a record. */
   readonly end: ConsumedRecord | undefined;
@@ -38,7 +38,7 @@ export async function traceMessage(
   return traceSteps((await readTraceRecords(connection, query)).map(({ record }) => record));
 }
 
-/** Each record comes with the address of the client that wrote it. */
+/** Returns each trace record with the address of the client that wrote it. */
 export async function readTraceRecords(
   connection: Connection,
   { id, traceTopic }: TraceQuery,

@@ -1,9 +1,9 @@
 /**
- * The producers that brokers know from their heartbeats. A gRPC producer sends heartbeats, through its
- * proxy, only for transactional topics; its group is then the name of the topic.
+ * The producers that brokers know from heartbeats. A gRPC producer sends heartbeats (through its proxy)
+ * only for transactional topics, and uses the topic's name as its group.
  *
- * Brokers do not know the topics of a producer. For one topic, the addresses in its newest messages
- * show who sends to it, also for producers without heartbeats.
+ * Brokers do not know which topics a producer sends to. But the newest messages of a topic contain the
+ * addresses of their senders, including producers that send no heartbeats.
  */
 import type { ConnectedProducer } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
@@ -13,9 +13,9 @@ import type { Connection } from '../connection.ts';
 import { requireRoute } from '../topics/description.ts';
 
 const ANSWER_MS_MAX = 2500;
-/** On each master, the newest messages of the queues that were written last. */
+/** How many recently written queues are sampled on each master, and how many messages per queue. */
 const SAMPLE = { queues: 8, messages: 8 };
-/** Every Java client has this producer for its own use. */
+/** The producer group that every Java client creates for internal use. */
 const INTERNAL_GROUP = 'CLIENT_INNER_PRODUCER';
 
 export interface ProducerQuery {
@@ -26,7 +26,7 @@ export interface ProducerQuery {
 export interface ProducerList {
   /** Sorted by group and client id. */
   readonly producers: readonly ProducerSummary[];
-  /** The sources of the topic's newest messages, the latest first. Empty without a topic. */
+  /** The senders of the topic's newest messages, latest first. Empty if no topic was given. */
   readonly senders: readonly RecentSender[];
   readonly gaps: readonly Gap[];
 }
@@ -39,12 +39,11 @@ export interface ProducerSummary {
   readonly language: string;
   readonly version: number;
   readonly brokerNames: readonly string[];
-  /** The time of the producer's last heartbeat. */
   readonly lastSeenTimestamp: number | null;
 }
 
 export interface RecentSender {
-  /** The `host:port` of a connection, or the host name that a gRPC client gives. */
+  /** The `host:port` of a connection, or the host name that a gRPC client reports. */
   readonly host: string;
   readonly lastStoreTimestamp: number;
 }
@@ -93,7 +92,7 @@ async function readSenders(
     .toSorted((left, right) => right.lastUpdateTimestamp - left.lastUpdateTimestamp)
     .slice(0, SAMPLE.queues);
   const senders: RecentSender[] = [];
-  // One queue at a time, because the answers include the bodies.
+  // Reads one queue at a time, because the answers include the message bodies.
   for (const queue of queues) {
     const from = Math.max(queue.offsetMin, queue.offsetMax - SAMPLE.messages);
     for await (const it of inspector.messages(address, queue, { from, to: queue.offsetMax })) {
@@ -104,7 +103,7 @@ async function readSenders(
   return senders;
 }
 
-/** A producer is connected to several masters. */
+/** Merges the connections of each producer, because a producer is connected to several masters. */
 function summarise(
   connections: readonly (ConnectedProducer & { readonly brokerName: string })[],
 ): ProducerSummary[] {

@@ -1,6 +1,7 @@
 /**
- * The messages that the site of a connection has given up for the log of the other site (ADR 67). Each
- * broker has its own copies. The primary stores no message twice, so any operation can be repeated.
+ * The messages that this site dropped in order to follow the other site's log (ADR 67). Each broker
+ * keeps its own copy of them. The primary never stores a message twice, so every operation can be
+ * repeated.
  */
 import { generationOf, type LostMessage, type LostTail } from '../../protocol/bodies/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
@@ -15,21 +16,21 @@ interface Copy extends LostTail {
   readonly summary: NonNullable<LostTail['summary']>;
 }
 
-/** What one group has lost in one disaster. */
+/** The messages that one broker group lost in one disaster. */
 export interface Loss extends Copy {
   readonly brokerName: string;
-  /** Further copies, which have nothing that this copy lacks. */
+  /** Other copies of the same loss. They contain nothing that this copy lacks. */
   readonly others: Omit<Copy, 'summary'>[];
 }
 
 export interface ResendReport {
-  /** Numbers of messages by `ResendOutcome`. */
+  /** Number of messages for each `ResendOutcome`. */
   readonly counts: Record<string, number>;
-  /** Why the lost messages are still kept. */
+  /** Reasons why the lost messages were not discarded after the resend. */
   readonly problems: readonly string[];
 }
 
-/** Oldest first. `silent`: the brokers that do not answer. */
+/** Returns the losses, oldest first. `silent` lists the brokers that did not answer. */
 export async function readLosses(connection: Connection) {
   const groups = await readGroupAddresses(connection);
   const all = await Promise.all(groups.map((group) => readGroupLosses(connection, ...group)));
@@ -73,7 +74,7 @@ export async function* readLostMessages(
 export async function resendLoss(connection: Connection, loss: Loss): Promise<ResendReport> {
   if (loss.summary.hasRecalls) await resendPages(connection, loss, true);
   const { counts, problems } = await resendPages(connection, loss, false);
-  // The broker may have found damage only now.
+  // Reads the copies again, because the broker may have found damage during the resend.
   const copies = await readCopies(connection, loss.address);
   if (!copies.some((copy) => covers(copy, loss))) problems.push('a part cannot be read');
   if (problems.length === 0) await discardLoss(connection, loss);
@@ -118,7 +119,7 @@ function compareCopies(one: Copy, other: Copy): number {
   );
 }
 
-/** Logs that end in the same epoch have the same bytes. */
+/** Whether `one` contains all of `other`. Logs that end in the same epoch have the same bytes. */
 function covers(one: Copy, other: Copy): boolean {
   const isWithin = one.from <= other.from && one.end >= other.end;
   return one.epoch === other.epoch && isWithin && one.summary.damagedBytes === 0;

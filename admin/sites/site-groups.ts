@@ -1,4 +1,4 @@
-/** The broker groups of the site whose name servers are given, each as its elected broker sees it. */
+/** The broker groups of the connection's site, each as reported by its elected broker. */
 import {
   findSiteDifferences,
   findSwitchObstacles,
@@ -21,7 +21,7 @@ export interface SiteGroup {
   readonly role: 'primary' | 'standby' | 'waiting' | 'single' | 'unknown';
   /** Absent for the roles `single` and `unknown`. */
   readonly elected?: SiteStatus & { readonly address: string; readonly generation: number };
-  /** The standby has all that was acknowledged before this time. */
+  /** The standby has every message that was acknowledged before this time. */
   readonly completeUntilMs?: number | undefined;
   readonly behindBytes?: number | undefined;
   /** The highest number of lost messages on one broker of this site: see `readLosses`. */
@@ -46,13 +46,13 @@ export async function readSiteGroups(connection: SiteConnection): Promise<SiteGr
   ].sort((a, b) => a.brokerName.localeCompare(b.brokerName));
 }
 
-/** The brokers that any name server knows, by group. */
+/** The addresses of all brokers that any name server knows, by broker group. */
 export async function readGroupAddresses(connection: SiteConnection) {
   const { direct, knownBrokers, nameServers } = connection;
   const lists = knownBrokers
     ? [knownBrokers()]
     : await answersOf(nameServers.map((one) => direct.clusterInfo(one, LIMITS)));
-  // This call throws an error that says why no name server answers.
+  // If no name server answered, this call throws an error that explains why.
   if (lists.length === 0 && connection.admin) lists.push(await connection.admin.clusterInfo());
   const routes = lists.flatMap(({ brokers }) => [...brokers.values()]);
   if (routes.length === 0) throw new AdminError('NotFound', 'The name servers know no broker');
@@ -87,7 +87,7 @@ async function readGroup(
   return { brokerName, role: 'single', obstacles, ...(await readFormerLosses(direct, addresses)) };
 }
 
-/** Brokers keep their lost messages when the second site is removed. */
+/** Counts lost messages without a second site. Brokers keep them after that site is removed. */
 async function readFormerLosses(direct: SiteConnection['direct'], addresses: ReadonlySet<string>) {
   const infos = await answersOf(Array.from(addresses, (one) => direct.runtimeInfo(one, LIMITS)));
   const lostMessages = Math.max(0, ...infos.map((info) => Number(info.get('lostMessages') ?? 0)));
@@ -103,7 +103,7 @@ function requireOneSite(answers: readonly SiteStatus[]): void {
   );
 }
 
-/** From the status of an elected broker. */
+/** Derives a group's role and obstacles from the status of its elected broker. */
 export function judgeSite({
   own,
   peer,

@@ -1,6 +1,7 @@
 /**
- * The two ways to make the site of a connection the primary. Each group changes by itself, and clients
- * work with groups at both sites. So after a failure, the same operation finishes the rest.
+ * The two ways to make the connection's site the primary: switchover and promotion. Each broker group
+ * changes independently, and clients can use groups at both sites. So after a failure, running the
+ * operation again finishes the remaining groups.
  */
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -11,7 +12,7 @@ const WAIT = { maxMs: 30_000, checkMs: 50 };
 const CANCELLED =
   'the switchover was cancelled; repeat it when the other site has enough brokers in sync';
 
-/** Loses nothing, and begins only if all groups are ready. Resolves with the groups that have moved. */
+/** Switches without losing messages, and only if all groups are ready. Returns the moved groups. */
 export async function switchOver(connection: SiteConnection): Promise<string[]> {
   const groups = await readPassiveGroups(connection);
   const steps = groups.map((group) => ({ group, from: findWriter(group) }));
@@ -28,14 +29,14 @@ export async function switchOver(connection: SiteConnection): Promise<string[]> 
   return groups.map(({ brokerName }) => brokerName);
 }
 
-/** The groups that this site does not serve. Only those with an elected broker can be promoted. */
+/** Lists the groups that this site does not serve. A group needs an elected broker to be promoted. */
 export async function previewPromotion(connection: SiteConnection): Promise<SiteGroup[]> {
   const groups = await readPassiveGroups(connection);
   if (!groups.some(({ elected }) => elected)) requireNone('promote this site', groups);
   return groups;
 }
 
-/** A group without an elected broker delays no other group, but makes this call fail in the end. */
+/** Promotes all groups that have an elected broker. Then fails if any group has none. */
 export async function applyPromotion(connection: SiteConnection, preview: readonly SiteGroup[]) {
   const { site } = connection.direct;
   const shown = new Map(preview.map((group) => [group.brokerName, group]));
@@ -55,7 +56,7 @@ export async function applyPromotion(connection: SiteConnection, preview: readon
   requireNone('promote all groups', await readPassiveGroups(connection));
 }
 
-/** While a person decides, the site may elect a broker with a shorter log, or change its role. */
+/** Whether the preview still holds. Since then, the role may have changed or the log become shorter. */
 function isCovered(now: SiteGroup, shown: SiteGroup): boolean {
   if (now.role !== shown.role || now.elected?.generation !== shown.elected?.generation) {
     return false;
@@ -71,7 +72,7 @@ async function readPassiveGroups(connection: SiteConnection): Promise<SiteGroup[
   return groups.filter(({ role }) => role !== 'primary' && role !== 'single');
 }
 
-/** The address and generation of the other site, if it writes or is about to. */
+/** The address and generation of the other site, if that site takes writes or is about to. */
 function findWriter({ elected }: SiteGroup): [string, number] | undefined {
   if (elected?.peerAddress === undefined || elected.peer === undefined) return undefined;
   const generation = generationOf(elected.peer.epoch);

@@ -1,6 +1,7 @@
 /**
- * Describes one broker group from the answers of its brokers. Controllers or a DLedger master say who
- * the master is and who is in sync. Without their answer, the routes and the brokers are used.
+ * Describes one broker group from the answers of its brokers. The controllers or the DLedger master
+ * report which broker is the master and which are in sync. If they do not answer, this is derived from
+ * the routes and the brokers.
  */
 import { findStandbyLagMs, type SiteStatus, siteStateOf } from '../../protocol/bodies/mod.ts';
 import { findAging } from '../brokers/aging.ts';
@@ -35,7 +36,7 @@ interface Roles {
   readonly inSync: ReadonlySet<WatchedBroker> | undefined;
 }
 
-/** `brokers` has at least one item. */
+/** `brokers` must not be empty. */
 export function describeGroup(
   brokerName: string,
   brokers: readonly WatchedBroker[],
@@ -62,7 +63,7 @@ export function describeGroup(
   };
 }
 
-/** Without `members`, a master that has left the routes stays the master until a new one appears. */
+/** If `members` is absent, a master that has left the routes counts until a new master appears. */
 export function findMaster(
   brokers: readonly WatchedBroker[],
   members?: Members,
@@ -81,7 +82,7 @@ export function findMaster(
   );
 }
 
-/** The id that stays when the master changes. */
+/** The broker's permanent id, which does not change when the master changes. */
 export function idOf({ memberId, routeId, settings }: WatchedBroker): number {
   return memberId ?? settings.last?.dledgerId ?? routeId ?? 0;
 }
@@ -109,7 +110,7 @@ function findInSync(
   if (mode === 'single') return new Set([master]);
   const connections = master.replication.value?.replicas;
   if (connections === undefined) return undefined;
-  // A master names its replicas by the ports that they call from, so only their number can be used.
+  // A master lists replicas by their outgoing ports, which identify no broker. So only count them.
   const count = connections.filter(({ isInSync }) => isInSync).length;
   const replicas = brokers
     .filter((broker) => broker !== master && broker.error === null)
@@ -145,8 +146,8 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
 }
 
 /**
- * The brokers of a DLedger group that nobody lists, since RocketMQ's brokers do not report each other.
- * Only their election addresses are known, so they cannot be asked.
+ * The DLedger peers that are not listed anywhere, because RocketMQ's brokers do not report each other.
+ * Only their election addresses are known, so they cannot be queried.
  */
 function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
   const ids = brokers.map(({ settings }) => settings.last?.dledgerId);
@@ -157,7 +158,7 @@ function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
     .map(([id, address]) => ({ id, address, ...UNLISTED }));
 }
 
-/** Leaves out the timer messages in which the broker notes what POP consumers hold. */
+/** Counts the waiting timer messages, except those that the broker uses to track popped messages. */
 function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | null {
   const part = (key: string): number => Number(info?.get(key) ?? 0);
   const onWheel = Number(info?.get('timerCongestNum'));
@@ -168,9 +169,9 @@ function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | 
 function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {
   if (broker.error !== null) return 'no answer';
   if (isMaster && isStandingBy(broker.site)) return 'standby';
-  // A broker that was just elected is a replica until it has heard of its election.
+  // A newly elected broker counts as a replica until it has learned of its election.
   if (!isMaster || broker.replication.value?.isMaster === false) return 'replica';
-  // RocketMQ reports here whether its delivery services run, which says nothing about sends.
+  // In RocketMQ, `brokerActive` refers to the delivery services, and says nothing about sends.
   const isActive =
     broker.implementation === 'java' || broker.info.last?.get('brokerActive') !== 'false';
   return isActive && broker.settings.last?.mayWrite !== false ? 'ready' : 'read only';

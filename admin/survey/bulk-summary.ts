@@ -1,7 +1,8 @@
 /**
- * Builds the summary of a broker that cannot make one: RocketMQ, or Gantry 0.1. Bulk requests give the
- * names and the lag. Members, ages and stored messages need a request each, so only `SINGLES_MAX` of
- * each kind are made, for the groups that are furthest behind and for dead letters first.
+ * Builds the summary for a broker that cannot provide one (RocketMQ, or Gantry 0.1). Bulk requests
+ * return the names and the lag. Members, ages and message counts need one request each, so at most
+ * `SINGLES_MAX` requests of each kind are sent. The groups with the most lag and the dead-letter topics
+ * come first.
  */
 import {
   type ConsumeStats,
@@ -23,7 +24,7 @@ import type { GroupEntry, Page, TopicEntry } from './table-sums.ts';
 
 const SINGLES_MAX = 20;
 
-/** A group in one topic. The figures are null if the broker cannot tell the progress of all groups. */
+/** A group's progress in one topic. Figures are null if the broker cannot report all groups. */
 interface Reading {
   readonly topic: string;
   readonly lag: number | null;
@@ -43,7 +44,7 @@ export async function readBulkSummary(connection: Connection, address: string): 
   return { topics, groups: await withLiteLags(connection, address, configs, groups) };
 }
 
-/** The lag of a lite group that was not asked about is unknown. */
+/** Adds the lag in lite topics. Only some groups are queried; the lag of the others is unknown. */
 async function withLiteLags(
   { inspector, runtime }: Connection,
   address: string,
@@ -75,7 +76,7 @@ async function readProgress({ survey }: Connection, address: string): Promise<Pr
   } catch (error) {
     requireCallError(error);
   }
-  // With some 100,000 queues the progress exceeds a frame. The offsets still show who reads what.
+  // With about 100,000 queues, the progress exceeds a frame. The offsets still show who reads what.
   byGroup.clear();
   for (const key of await survey.offsetKeys(address)) {
     const [topic, group] = halvesOf(key);
@@ -148,7 +149,7 @@ async function readGroups(
   const ages = await askSome(pairs, ({ topic, group }) => survey.lagMs(address, topic, group));
   return groups.map((its) => {
     const { behind, consumeEnable, group, lag, readings } = its;
-    // Members that have never committed an offset may be far behind.
+    // The lag is unknown if the group has members but no offsets: those members may be far behind.
     const hasLag = isKnown && (readings.length > 0 || !members.get(its));
     const hasAges = hasLag && behind.every((pair) => ages.has(pair));
     return [

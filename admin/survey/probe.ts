@@ -1,15 +1,15 @@
 /**
- * One question that is put to one server again and again. At most one call is under way, so a frozen
- * server does not collect requests. While a call is late, the previous answer stays valid for a moment,
- * so a server that is briefly slow is not reported as silent.
+ * A probe sends the same request to one server repeatedly. At most one call is in progress, so requests
+ * do not pile up at a frozen server. While a call is late, the previous answer stays valid for a
+ * moment. So a server that is briefly slow is not reported as silent.
  */
 import { Failure, NetworkError, RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, TlsError } from '../../runtime/mod.ts';
 
-/** A server is silent once a call has taken this long. */
+/** A server counts as silent once a call has taken this long. */
 const SILENT_MS = 1500;
 
-/** The error of a server that was just found, and is not late with its first answer. */
+/** The error for a newly found server whose first answer is still pending, but not late. */
 export const NOT_YET = 'No answer yet';
 
 export type CallError = Failure | NetworkError | RemoteRefusal | TlsError;
@@ -19,7 +19,6 @@ export class Probe<T> {
   readonly #ask: () => Promise<T>;
   #beganMs = Number.NEGATIVE_INFINITY;
   #isRunning = false;
-  /** Set by `expire`. */
   isStale = false;
   #failure: CallError | undefined;
   /** The last answer, however old it is. */
@@ -36,7 +35,7 @@ export class Probe<T> {
     return this.error === null ? this.last : undefined;
   }
 
-  /** Why there is no value. */
+  /** Why there is no value, or null if there is one. */
   get error(): string | null {
     if (this.#failure !== undefined) return this.#failure.message;
     const isLate = this.#isRunning && this.ageMs >= SILENT_MS;
@@ -54,7 +53,7 @@ export class Probe<T> {
     return this.#clock.monotonicMs() - this.#beganMs;
   }
 
-  /** Makes the next `refresh` ask, however recent the answer is. */
+  /** Makes the next `refresh` send a request, even if the last answer is recent. */
   expire(): void {
     this.isStale = true;
   }
@@ -82,10 +81,10 @@ export class Probe<T> {
   }
 }
 
-/** Asks a probe if its answer is older than `validMs`; without `validMs`, in every reading. */
+/** Refreshes a probe whose answer is older than `validMs`. By default, in every survey round. */
 export type Ask = (probe: Probe<unknown>, validMs?: number) => void;
 
-/** Throws the error again if it is a bug. */
+/** Returns the error of a failed call. Any other error is a bug, and is rethrown. */
 export function requireCallError(error: unknown): CallError {
   if (error instanceof NetworkError || error instanceof RemoteRefusal) return error;
   if (error instanceof Failure || error instanceof TlsError) return error;
@@ -93,9 +92,9 @@ export function requireCallError(error: unknown): CallError {
 }
 
 /**
- * One reading. `explore` asks the probes that it wants; it runs again after answers, because they may
- * name more servers. Each probe is asked once, unless it expires. Calls of earlier readings are not
- * waited for.
+ * Runs one survey round. `explore` chooses the probes to refresh. It runs again when answers arrive,
+ * because answers may name more servers. Each probe is refreshed once, unless it expires. The round
+ * does not wait for calls from earlier rounds.
  */
 export async function askAround(
   clock: Clock,

@@ -1,8 +1,9 @@
 /**
- * The time line of broker groups. Where controllers keep no history, changes of master and of the
- * replicas in sync are inferred from successive readings, so quick changes back and forth are missed.
+ * The history of events in broker groups. If no controller keeps a history, changes of the master and
+ * of the in-sync replicas are inferred from successive surveys. A change that is quickly undone is then
+ * missed.
  *
- * Bound: the newest `EVENTS_MAX` events.
+ * Only the newest `EVENTS_MAX` events are kept.
  */
 import type { BrokerGroup, Replica, ReplicaEvent } from './topology.ts';
 import type { WatchedControllers } from './watched-controllers.ts';
@@ -21,14 +22,14 @@ const RECORDED_KINDS: readonly ReplicaEvent['kind'][] = [
 type History = WatchedControllers['history'];
 type Change = Pick<ReplicaEvent, 'kind' | 'id'> & Partial<ReplicaEvent>;
 
-/** What was last known of a group. A reading that does not know a value leaves it unchanged. */
+/** The last known state of a group. If a survey does not show a value, the old value is kept. */
 interface Known {
-  /** The last master that worked. */
+  /** The last working master. */
   master: (Pick<Replica, 'address' | 'id'> & Pick<BrokerGroup, 'epoch'>) | undefined;
-  /** The readings in a row without a working master. */
+  /** Number of consecutive surveys that found no working master. */
   readingsWithout: number;
   isLossTold: boolean;
-  /** Whether no broker was named as the master, not even a silent broker. */
+  /** Whether the group had no master at all, not even one that does not answer. */
   isVacant: boolean;
   replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
 }
@@ -37,7 +38,7 @@ export class ReplicaEvents {
   #known = new Map<string, Known>();
   #own: ReplicaEvent[] = [];
 
-  /** Takes a reading, and returns all events, the newest first. */
+  /** Adds the result of a survey, and returns all events, newest first. */
   update(timestamp: number, groups: readonly BrokerGroup[], history: History): ReplicaEvent[] {
     const known = new Map<string, Known>();
     for (const group of groups) {
@@ -63,7 +64,7 @@ export class ReplicaEvents {
   }
 }
 
-/** The master, if it answers and knows that it is the master. At a standby, the elected broker. */
+/** The master, if it answers and knows that it is the master. At a standby site, the elected broker. */
 export function findWorkingMaster({ replicas }: BrokerGroup): Replica | undefined {
   return replicas.find(({ state }) => state !== 'replica' && state !== 'no answer');
 }
@@ -91,7 +92,7 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
   const master = findWorkingMaster(group);
   const formerMasterId = before.master?.id ?? null;
   if (master !== undefined) {
-    // Two readings do not show whether a master that still runs has handed over or was voted out.
+    // Reports `elected` in any case: two surveys cannot tell a hand-over from an election.
     return isElected(group, master, before)
       ? [{ kind: 'elected', id: master.id, formerMasterId }]
       : [];
@@ -102,13 +103,13 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
   return [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }];
 }
 
-/** For a group without a master. During a hand-over, the former master still answers, as a replica. */
+/** Whether a missing master counts as lost. During a hand-over, it still answers as a replica. */
 function isLost({ replicas }: BrokerGroup, { master, readingsWithout }: Known): boolean {
   const former = replicas.find(({ id }) => id === master?.id);
   return former?.state !== 'replica' || readingsWithout >= HAND_OVER_READINGS_MAX;
 }
 
-/** A master may get another address, or be silent for a moment, without an election. */
+/** Whether an election happened. A new address or a short silence alone does not prove one. */
 function isElected(
   { epoch, mode }: BrokerGroup,
   master: Replica,
@@ -137,7 +138,7 @@ function restarts({ replicas }: BrokerGroup, before: Known): Change[] {
   });
 }
 
-/** Kinds that only later versions know are left out. */
+/** Skips kinds of events that this version does not know. */
 function recordedEvents(brokerName: string, history: History): ReplicaEvent[] {
   return (history.get(brokerName)?.events ?? []).flatMap((event) => {
     const { brokerId: id = null, epoch, formerMasterId = null, reason = null, timestamp } = event;

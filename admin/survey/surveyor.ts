@@ -1,6 +1,7 @@
 /**
- * Reads a whole cluster, once or repeatedly. Servers are remembered between readings, so a server that
- * has left the routes is still shown. Silent servers cause no error: the results name them.
+ * Surveys a whole cluster, once or repeatedly. Servers are remembered between surveys, so a server that
+ * has left the routes is still shown. A server that does not answer causes no error, but is listed in
+ * the result.
  */
 import type { Connection } from '../connection.ts';
 import type { Tables } from './tables.ts';
@@ -11,9 +12,9 @@ import { TopologyReader } from './topology-reader.ts';
 const WAIT_MS = 600;
 
 export interface SurveyorOptions {
-  /** host:port of controllers, for use while no broker reports its controllers. */
+  /** `host:port` of controllers, used as long as no broker reports its controllers. */
   readonly controllers?: readonly string[] | undefined;
-  /** How long a reading of the topology waits for slow servers. Raise it for a single reading. */
+  /** How long `readTopology` waits for slow servers. Use a higher value for a one-time survey. */
   readonly waitMs?: number | undefined;
 }
 
@@ -33,7 +34,7 @@ export class Surveyor {
     this.#tablesReader = new TablesReader(connection);
   }
 
-  /** A call during a reading gets the result of that reading. */
+  /** Concurrent calls share one result. */
   readTopology(): Promise<Topology> {
     this.#topology ??= this.#topologyReader.read(this.#waitMs).finally(() => {
       this.#topology = undefined;
@@ -41,7 +42,7 @@ export class Surveyor {
     return this.#topology;
   }
 
-  /** Asks the masters of `topology`. A call during a reading gets the result of that reading. */
+  /** Reads the topics and groups from the masters in `topology`. Concurrent calls share one result. */
   readTables(topology: Topology): Promise<Tables> {
     this.#tables ??= this.#tablesReader.read(topology).finally(() => {
       this.#tables = undefined;

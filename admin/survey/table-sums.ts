@@ -1,6 +1,7 @@
 /**
  * Adds up the topics and groups of the masters as their pages arrive, so that memory grows with the
- * number of names and not with the number of brokers. A sum with an unknown part is unknown.
+ * number of names and not with the number of brokers. If one part of a sum is unknown, the sum is
+ * unknown.
  */
 import { deadLetterTopic, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
@@ -14,7 +15,7 @@ const NONE: readonly string[] = [];
 type Figure = number | null;
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
 
-/** What one broker reports: the entries of its summary, in which any figure may be unknown. */
+/** One page of a broker's summary. Any figure in it may be unknown. */
 export interface Page {
   readonly topics: readonly TopicEntry[];
   readonly groups: readonly GroupEntry[];
@@ -49,11 +50,11 @@ export class TableSums {
   readonly #retryOwners = new Map<string, readonly string[]>();
   /** The brokers that have reported each group. */
   readonly #brokersOfGroups = new Map<string, readonly string[]>();
-  /** For each topic, the brokers that may have messages of it. */
+  /** For each topic, the brokers that may store messages of the topic. */
   readonly #holders = new Map<string, readonly string[]>();
   /** For each `topic@group`, the brokers that know that the group reads the topic. */
   readonly #readAt = new Map<string, readonly string[]>();
-  /** Most rows have the same brokers, so they share one list. */
+  /** Shared lists of broker names. They save memory, because most rows have the same brokers. */
   readonly #lists = new Map<readonly string[], Map<string, readonly string[]>>();
 
   constructor(kindOf: (topic: string) => TopicSummary['kind']) {
@@ -65,7 +66,7 @@ export class TableSums {
     for (const entry of groups) this.#addGroup(brokerName, entry);
   }
 
-  /** Keeps the rows that only silent brokers have, without figures, so that they do not disappear. */
+  /** Keeps the previous rows of brokers that did not answer, without figures, so they stay listed. */
   keepNames(former: Tables, silent: ReadonlySet<string>): void {
     for (const row of former.topics) {
       const isSilent = row.brokerNames.some((name) => silent.has(name));
@@ -179,7 +180,10 @@ export class TableSums {
     row.deadLetters = deadLetters === undefined ? 0 : deadLetters.messages;
   }
 
-  /** A broker that got the topic after the members had left does not count its messages as lag. */
+  /**
+   * Whether a broker has the topic but reports no lag for the group. This happens if the broker got the
+   * topic after the members had left.
+   */
   #hasUncounted(topic: string, group: string): boolean {
     const counting = new Set(this.#readAt.get(`${topic}@${group}`));
     return (this.#holders.get(topic) ?? NONE).some((name) => !counting.has(name));
@@ -189,7 +193,7 @@ export class TableSums {
     lists.set(key, this.#listWith(lists.get(key) ?? NONE, name));
   }
 
-  /** Returns `list` itself if the name is already in the list. */
+  /** Returns the shared list that is `list` plus `name`, or `list` itself if it contains `name`. */
   #listWith(list: readonly string[], name: string): readonly string[] {
     const longer = this.#lists.get(list) ?? new Map<string, readonly string[]>();
     const found = longer.get(name);

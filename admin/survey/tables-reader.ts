@@ -1,6 +1,7 @@
 /**
- * Reads the topics and groups of all masters. Gantry's brokers send a summary. For other brokers it is
- * built from bulk requests, which cost a large broker much more, so it is reused for a while.
+ * Reads the topics and groups of all masters. Gantry's brokers send a summary. For other brokers, the
+ * summary is built from bulk requests. Those are expensive for a large broker, so the result is cached
+ * for a while.
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
@@ -14,11 +15,11 @@ import { type Page, TableSums } from './table-sums.ts';
 import type { Gap, Tables } from './tables.ts';
 import type { BrokerGroup, Replica, Topology } from './topology.ts';
 
-/** With 10,000 topics and 10,000 groups, bulk requests are made every 30 s. */
+/** Cache time per row. With 10,000 topics and 10,000 groups, bulk requests are sent every 30 s. */
 const REUSE_MS_A_ROW = 1.5;
 const REUSE_MS_MAX = 60_000;
 
-/** The last summary of a master that cannot make one itself. */
+/** The cached summary of a master that cannot provide a summary itself. */
 interface BulkSummary extends Pick<Replica, 'address' | 'startTimestamp'> {
   readonly page: Page;
   readonly timestamp: number;
@@ -100,7 +101,7 @@ export class TablesReader {
     return page;
   }
 
-  /** After a restart or a change of master, the broker may run another version. */
+  /** Ignores the cache after a restart or a change of master: the broker may run another version. */
   #findBulk(brokerName: string, master: Replica): BulkSummary | undefined {
     const bulk = this.#bulk.get(brokerName);
     const isSame =

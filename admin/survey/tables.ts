@@ -13,7 +13,7 @@ export interface Tables {
   readonly topics: readonly TopicRow[];
   /** Sorted by name, without the internal groups of brokers. */
   readonly groups: readonly GroupRow[];
-  /** The groups that each retry topic belongs to, if its brokers tell that. */
+  /** The groups that own each retry topic, if the brokers report them. */
   readonly retryOwners?: ReadonlyMap<string, readonly string[]>;
   /** The broker groups whose figures are missing from the rows. */
   readonly gaps: readonly Gap[];
@@ -26,12 +26,12 @@ export interface TopicRow extends TopicSummary, Cleanup {
   readonly messageType: string | null;
   readonly brokerNames: readonly string[];
   readonly queues: number;
-  /** Queues that producers write and consumers do not read. */
+  /** Number of queues that producers can write to, but that consumers cannot read. */
   readonly unreadQueues: number;
   /** Stored messages. For a compacted topic, this includes the replaced messages. */
   readonly messages: number | null;
   readonly inPerSecond: number | null;
-  /** Without the reads of tools. */
+  /** Excludes reads by tools. */
   readonly outPerSecond: number | null;
   /** The groups that subscribe to the topic or have offsets in it. */
   readonly groups: readonly string[];
@@ -39,7 +39,7 @@ export interface TopicRow extends TopicSummary, Cleanup {
 
 export interface GroupRow {
   readonly group: string;
-  /** Without retry topics. */
+  /** Excludes retry topics. */
   readonly topics: readonly string[];
   readonly members: number | null;
   readonly isEnabled: boolean;
@@ -47,7 +47,7 @@ export interface GroupRow {
   readonly lag: number | null;
   /** The age of the oldest unconsumed message; 0 if there is none. */
   readonly lagMs: number | null;
-  /** Messages that arrive in the group's topics. */
+  /** The rate at which messages arrive in the group's topics. */
   readonly inPerSecond: number | null;
   readonly outPerSecond: number | null;
   readonly deadLetters: number | null;

@@ -1,11 +1,12 @@
 /**
- * Finds and watches all servers of a cluster. Name servers name the brokers, the brokers' settings name
- * the controllers, and the controllers name the brokers that have left the routes.
+ * Finds and watches all servers of a cluster. The name servers list the brokers, the brokers' settings
+ * list the controllers, and the controllers list the brokers that have left the routes.
  *
- * The routes may name a group address in place of the master. A group address is not a broker.
+ * The routes may contain a group address instead of the master's address. A group address is not a
+ * broker.
  *
- * A broker is remembered after it has left the routes. It is forgotten when it is silent and another
- * has taken its id, when its controllers have removed it, or after `FORGET_MS` without a sign of it.
+ * A broker that has left the routes is remembered. It is forgotten when it is silent and another broker
+ * has taken its id, when its controllers have removed it, or when it has not been seen for `FORGET_MS`.
  */
 import type { ClusterInfo } from '../../client/mod.ts';
 import type { Connection } from '../connection.ts';
@@ -17,7 +18,7 @@ import { WatchedBroker } from './watched-broker.ts';
 import { type Members, WatchedControllers } from './watched-controllers.ts';
 
 const FORGET_MS = 7 * 86_400_000;
-/** A broker that was closed for writing before it vanished was probably removed on purpose. */
+/** A read-only broker that vanishes is forgotten sooner. It was probably removed on purpose. */
 const FORGET_CLOSED_MS = 60_000;
 
 export class TopologyReader {
@@ -26,7 +27,7 @@ export class TopologyReader {
   readonly #nameServers: ReadonlyMap<string, Probe<ClusterInfo>>;
   /** By address. */
   readonly #brokers = new Map<string, WatchedBroker>();
-  /** By the name of the group: what answers at its group address. */
+  /** For each broker group, the broker that answers at the group address. */
   readonly #groupAddresses = new Map<string, WatchedBroker>();
   readonly #controllers: WatchedControllers;
   readonly #events = new ReplicaEvents();
@@ -91,7 +92,7 @@ export class TopologyReader {
     }
   }
 
-  /** The address of the master. If no known broker is the master, the group address says who is. */
+  /** Finds the master's own address. If no known broker is the master, asks at the group address. */
   #findBehind(
     brokerName: string,
     brokers: readonly WatchedBroker[],
@@ -106,7 +107,7 @@ export class TopologyReader {
     return settings.value?.ownAddress;
   }
 
-  /** If no name server answers, the last routes stay. If name servers disagree, the first wins. */
+  /** If no name server answers, the last routes are kept. If name servers disagree, the first wins. */
   #noteRoutes(ask: Ask): void {
     const answers = [...this.#nameServers.values()].flatMap(({ value }) => value ?? []);
     if (answers.length === 0) return;
@@ -139,7 +140,7 @@ export class TopologyReader {
 
   #noteMembers(cluster: string, brokerName: string, members: Members | undefined): void {
     if (members === undefined) return;
-    // A broker that has lost its store has a second id at the same address. The live id comes last.
+    // A broker that has lost its store has two ids at one address. Sort the live id last, so it wins.
     const all = [...members.notInSyncReplicas, ...members.inSyncReplicas].toSorted(
       (left, right) =>
         Number(left.alive === true) - Number(right.alive === true) ||
@@ -192,7 +193,7 @@ export class TopologyReader {
   }
 }
 
-/** For a broker that is not in the routes. */
+/** Whether a broker that has left the routes was removed from its group. */
 function isRemoved(
   broker: WatchedBroker,
   brokers: readonly WatchedBroker[],
@@ -208,7 +209,7 @@ function isRemoved(
   return !isListed && (isSilent || broker.settings.last?.mode === 'dledger');
 }
 
-/** The master of a Gantry DLedger group lists its brokers. Without a master, any broker does. */
+/** The broker to ask for the members of a Gantry DLedger group: the master, or else any broker. */
 function findDledgerInformant(brokers: readonly WatchedBroker[]): WatchedBroker | undefined {
   const able = brokers.filter(
     ({ error, implementation, settings }) =>

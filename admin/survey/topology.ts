@@ -1,6 +1,7 @@
 /**
  * The processes of a cluster and their roles at one moment. Null means that a figure is not known,
- * because a process is silent or because Java RocketMQ does not tell it. It never means zero.
+ * because a process did not answer or because Java RocketMQ does not report the figure. Null never
+ * means zero.
  */
 import type { SiteState } from '../../protocol/bodies/mod.ts';
 import type { Aging } from '../brokers/aging.ts';
@@ -14,7 +15,7 @@ export interface Topology {
   readonly controllers: readonly ControllerStatus[];
   /** Sorted by name. Includes groups that have left the routes because they have no master. */
   readonly brokerGroups: readonly BrokerGroup[];
-  /** The newest comes first. */
+  /** Newest first. */
   readonly events: readonly ReplicaEvent[];
 }
 
@@ -34,38 +35,38 @@ export interface ControllerStatus extends Server {
 export interface BrokerGroup {
   readonly cluster: string;
   readonly brokerName: string;
-  /** `configured`: the roles are set in the files of the brokers, and nobody elects a master. */
+  /** `configured` means that the roles are set in the brokers' files, and there are no elections. */
   readonly mode: 'single' | 'configured' | 'controller' | 'dledger';
   readonly implementation: 'gantry' | 'java' | null;
   readonly epoch: number | null;
   /** How many brokers the group can lose now and still have every acknowledged message. */
   readonly lossesTolerated: number | null;
-  /** With fewer brokers in sync, including the master, the group refuses messages. */
+  /** If fewer brokers than this are in sync, counting the master, the group refuses messages. */
   readonly inSyncMin: number | null;
   /** Sorted by id. Includes brokers that have stopped answering. */
   readonly replicas: readonly Replica[];
-  /** Present with two sites, while the elected broker answers. */
+  /** Present only if there are two sites and the elected broker answers. */
   readonly site?: GroupSite;
-  /** As in `site`, but present even after the second site is removed; absent if none are lost. */
+  /** Like `site.lostMessages`, but still present after the second site is removed. Absent if 0. */
   readonly lostMessages?: number;
 }
 
 export interface GroupSite {
   readonly name: string;
   readonly state: SiteState;
-  /** The standby has all that was acknowledged before this time, which is `lagMs` ago. */
+  /** The standby has every message that was acknowledged before this time, which is `lagMs` ago. */
   readonly completeTimestamp: number | null;
   readonly lagMs: number | null;
-  /** Why a drill fails. */
+  /** The reasons why a switchover drill would fail. */
   readonly problems: readonly string[];
-  /** The highest number of messages that one broker keeps because the other site lacked them. */
+  /** Number of messages kept because the other site lacked them, on the broker that has the most. */
   readonly lostMessages?: number;
   /** The broker groups of the other site. */
   readonly otherGroups: readonly string[];
 }
 
 export interface Replica extends Server, BrokerFigures {
-  /** The id that stays when the master changes, such as the id from the controllers. */
+  /** The broker's permanent id, such as the id from the controllers. An election does not change it. */
   readonly id: number;
   readonly isMaster: boolean;
   /** Whether a name server lists the broker. */
@@ -78,9 +79,8 @@ export interface Replica extends Server, BrokerFigures {
   /** How long the broker keeps messages. */
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
-  /** What the broker says about the encryption keys of its passwords. */
+  /** A problem that the broker reports with the keys that encrypt its passwords. */
   readonly keyProblem?: { readonly kind: string; readonly reason: string } | undefined;
-  /** Only with tiered storage. */
   readonly tier?: TierFacts;
   /** Whether `brokerPermission` forbids writes. */
   readonly isClosed?: boolean;
@@ -104,6 +104,6 @@ export interface ReplicaEvent {
   readonly formerMasterId: number | null;
   readonly epoch: number | null;
   readonly reason: string | null;
-  /** True if a controller or broker recorded it; false if it was inferred from two readings. */
+  /** True if a controller or broker recorded the event; false if it was inferred from two surveys. */
   readonly isRecorded: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * One broker process, and its last answers. Every reading asks only for its replication state, which
- * costs almost nothing and shows that the broker is alive. Figures and settings are cached.
+ * One broker process and its last answers. Each survey asks only for the broker's replication state,
+ * which is cheap and shows that the broker is alive. Figures and settings are cached.
  */
 
 import type { ReplicasByGroup, Replication } from '../../client/mod.ts';
@@ -12,15 +12,15 @@ import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 
-/** For its figures, RocketMQ counts the whole timer wheel, which can take a second. */
+/** Cache time of the runtime info. RocketMQ may need a second for it, to count the timer wheel. */
 const INFO_VALID_MS = { gantry: 2000, java: 15_000 };
-/** On a busy machine this request takes many seconds. Asking again would only add to the load. */
+/** A long timeout: on a busy machine the request takes many seconds, and a retry would add load. */
 const INFO_LIMITS = { timeoutMs: 45_000 };
 const INFO_SHOWN_MS = 60_000;
 const SETTINGS_VALID_MS = 15_000;
 /**
- * In DLedger mode RocketMQ refuses the question about replication, and logs it each time. Then the
- * settings are read in every reading instead.
+ * How long a refusal is cached. In DLedger mode, RocketMQ refuses the request for the replication state
+ * and logs each refusal. Each survey then reads the settings instead.
  */
 const REFUSAL_VALID_MS = 600_000;
 
@@ -28,17 +28,17 @@ const REFUSAL_VALID_MS = 600_000;
 export interface GroupSettings {
   readonly mode: 'configured' | 'controller' | 'dledger';
   readonly controllers: readonly string[];
-  /** The address of this broker, and the address that leads to its group's master, if there is one. */
+  /** This broker's own address, and the group address, if one is configured. */
   readonly ownAddress: string;
   readonly groupAddress: string | undefined;
-  /** The id of this broker in its DLedger group, and the election address of each id there. */
+  /** This broker's id in its DLedger group, and the election address of each member by id. */
   readonly dledgerId: number | undefined;
   readonly dledgerPeers: ReadonlyMap<number, string>;
   /** Whether senders wait for all brokers that are in sync. */
   readonly waitsForAll: boolean;
-  /** The brokers that must have a message before its sender is answered. */
+  /** Number of brokers that must have a message before the sender gets an answer. */
   readonly copies: number;
-  /** With fewer brokers in sync, sends are refused. */
+  /** If fewer brokers than this are in sync, sends are refused. */
   readonly inSyncMin: number;
   readonly mayWrite: boolean;
   readonly hasSite: boolean;
@@ -50,7 +50,7 @@ export class WatchedBroker {
   readonly replication: Probe<Replication>;
   readonly info: Probe<ReadonlyMap<string, string>>;
   readonly settings: Probe<GroupSettings>;
-  /** Only Gantry's DLedger brokers answer. */
+  /** The members of the group. Only Gantry's DLedger brokers answer this request. */
   readonly members: Probe<ReplicasByGroup>;
   readonly #site: Probe<SiteStatus | undefined>;
   cluster = '';
@@ -75,7 +75,7 @@ export class WatchedBroker {
     this.#site = new Probe(clock, () => direct.site.findStatus(address));
   }
 
-  /** Undefined without a second site. */
+  /** Undefined if there is no second site. */
   get site(): SiteStatus | undefined {
     return this.error === null && this.settings.last?.hasSite ? this.#site.value : undefined;
   }
@@ -85,7 +85,7 @@ export class WatchedBroker {
     return this.#hasReplication ? this.replication.error : this.settings.error;
   }
 
-  /** The broker's description of itself, if the broker answers and the description is recent. */
+  /** The broker's runtime info, if the broker answers and the info is recent. */
   get figures(): ReadonlyMap<string, string> | undefined {
     const isRecent = this.#clock.monotonicMs() - this.info.answeredMs < INFO_SHOWN_MS;
     return this.error === null && isRecent ? this.info.last : undefined;
@@ -112,7 +112,7 @@ export class WatchedBroker {
   explore(ask: Ask): void {
     ask(this.replication, this.#hasReplication ? 0 : REFUSAL_VALID_MS);
     if (!this.#hasReplication) ask(this.settings);
-    // A broker that has another role, or is back from a silence, has other figures too.
+    // Refreshes the cached figures if the broker has changed its role or answers again.
     const role = this.error === null ? `master: ${this.replication.value?.isMaster}` : 'silent';
     if (role !== this.#role) {
       this.info.expire();
@@ -162,7 +162,7 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   };
 }
 
-/** Which brokers of the SyncStateSet senders surely wait for. */
+/** The part of the SyncStateSet that a send is guaranteed to wait for. */
 function awaitedOf(isOn: (key: string) => boolean, inSyncMin: number) {
   if (modeOf(isOn) !== 'controller' || !isOn('allAckInSyncStateSet')) return 'none';
   return isOn('enableMajorityAck') && inSyncMin > 1 ? 'majority' : 'all';
@@ -173,7 +173,7 @@ function addressesOf(all: ReadonlyMap<string, string>) {
   return { ownAddress: formatAddress(own), groupAddress: all.get('groupAddress') || undefined };
 }
 
-/** `n0-host:port` has the id 1. */
+/** Parses `dLegerPeers`. The ids start at 1, so `n0-host:port` gets the id 1. */
 function peersOf(text = ''): Map<number, string> {
   const peers = text.matchAll(/(\d+)-([^;]+)/g);
   return new Map(Array.from(peers, ([, id, address = '']) => [Number(id) + 1, address]));

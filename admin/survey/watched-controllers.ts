@@ -10,7 +10,7 @@ import { type Ask, Probe } from './probe.ts';
 import type { ControllerStatus } from './topology.ts';
 
 const HISTORY_VALID_MS = 10_000;
-/** RocketMQ logs each request that it does not know. */
+/** How long a refusal is cached. It is long, because RocketMQ logs every unknown request. */
 const REFUSAL_VALID_MS = 600_000;
 
 /** The master and the replicas of one broker group. */
@@ -20,16 +20,16 @@ interface WatchedController {
   readonly view: Probe<ControllerView>;
   readonly replicas: Probe<ReplicasByGroup>;
   readonly history: Probe<ElectionHistory['groups']>;
-  /** The sum of all epochs when the history was asked for. */
+  /** The sum of all epochs at the time when the history was requested. */
   epochSum: number;
 }
 
 export class WatchedControllers {
   readonly #connection: Connection;
   readonly #all = new Map<string, WatchedController>();
-  /** The broker groups to ask for. */
+  /** The broker groups to ask about. */
   #names: ReadonlySet<string> = new Set();
-  /** The history of each group that has one. It is kept while the controllers have no leader. */
+  /** The election history of each group. It is kept while the controllers have no leader. */
   readonly history = new Map<string, NonNullable<ReturnType<ElectionHistory['groups']['get']>>>();
 
   constructor(connection: Connection) {
@@ -77,7 +77,7 @@ export class WatchedControllers {
     if (isUnsupported) this.history.clear();
   }
 
-  /** An address may belong to a service in front of all controllers. Their own list is then better. */
+  /** Prefers the controllers' own list of peers if it is longer: an address may be a load balancer. */
   #withPeers(addresses: ReadonlySet<string>): ReadonlySet<string> {
     if (addresses.size === 0) return addresses;
     const views = [...this.#all.values()].map(({ view }) => view);
@@ -90,7 +90,7 @@ export class WatchedControllers {
     for (const address of addresses) {
       if (!this.#all.has(address)) this.#all.set(address, this.#watch(address));
     }
-    // The list of peers must not be lost before one of the peers has answered.
+    // Keeps the old addresses until a new one has answered, so that the list of peers is not lost.
     const isAnswered = [...addresses].some((address) => this.#all.get(address)?.view.last);
     if (!isAnswered && addresses.size > 0) return;
     for (const address of this.#all.keys()) if (!addresses.has(address)) this.#all.delete(address);
@@ -114,7 +114,9 @@ export class WatchedControllers {
     };
   }
 
-  /** Clusters that share name servers may each have controllers of their own. */
+  /**
+   * There can be several leaders, because clusters that share name servers may not share controllers.
+   */
   #leaders(): WatchedController[] {
     return [...this.#all.values()].filter(({ view }) => view.value?.isLeader === true);
   }

@@ -9,25 +9,25 @@ export const MESSAGE_TYPES = [
   'LITE',
 ] as const;
 
-/** An absent setting stays unchanged. */
+/** A setting that is left out stays unchanged. */
 export interface AttributeSettings {
   readonly messageType?: string | undefined;
   readonly idempotent?: boolean | undefined;
-  /** Only for a new topic. */
+  /** Can be set only when the topic is created. */
   readonly compacted?: boolean | undefined;
-  /** 0: as long as the broker keeps other messages. */
+  /** 0 means the broker's default retention time. */
   readonly retentionHours?: number | undefined;
-  /** For the parent of lite topics; 0: they do not expire. */
+  /** For a parent topic: when its lite topics expire. 0 means never. */
   readonly liteExpirationMinutes?: number | undefined;
 }
 
-/** How a topic's messages are removed, if this differs from other topics. */
+/** How a topic's messages are removed, if the topic does not use the broker's default. */
 export interface Cleanup {
   readonly isCompacted?: boolean;
   readonly retentionHours?: number;
 }
 
-/** An undefined value removes the attribute. */
+/** Converts the settings to attributes. An undefined value in the result removes the attribute. */
 export function attributesOf(settings: AttributeSettings): Record<string, string | undefined> {
   const given = Object.entries({
     'message.type': settings.messageType,

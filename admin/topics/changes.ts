@@ -13,18 +13,17 @@ import type { Connection } from '../connection.ts';
 import { type AttributeSettings, attributesOf } from './attributes.ts';
 import { requireRoute } from './description.ts';
 
-/** An absent setting stays unchanged; a new topic gets its default. */
+/** A setting that is left out stays unchanged, or gets its default in a new topic. */
 export interface TopicChange extends BrokerSelection, AttributeSettings {
   readonly readQueues?: number | undefined;
   readonly writeQueues?: number | undefined;
-  /** 2 write, 4 read, 6 both. */
+  /** The permission: 2 is write, 4 is read, 6 is both. */
   readonly perm?: number | undefined;
   readonly order?: boolean | undefined;
   /** An undefined value removes the attribute. */
   readonly attributes?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
-/** The settings of a topic on one broker. */
 export interface TopicSettings extends TopicConfig {
   readonly cluster: string;
   readonly brokerName: string;

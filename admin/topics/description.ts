@@ -11,7 +11,6 @@ import { requireMasters } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { type Cleanup, cleanupOf } from './attributes.ts';
 
-/** A topic on one broker group. */
 export interface RouteEntry {
   readonly cluster: string;
   readonly brokerName: string;
@@ -19,7 +18,7 @@ export interface RouteEntry {
   readonly addresses: Readonly<Record<string, string>>;
   readonly readQueues: number;
   readonly writeQueues: number;
-  /** 2 write, 4 read, 6 both. */
+  /** The permission: 2 is write, 4 is read, 6 is both. */
   readonly perm: number;
 }
 
@@ -33,7 +32,6 @@ export interface QueueSummary {
   readonly lastUpdateTimestamp: number;
 }
 
-/** The settings of a topic on one master. */
 export interface TopicDescription extends TopicConfig, Cleanup {
   readonly brokerName: string;
   readonly messageType: string;
@@ -82,7 +80,7 @@ export async function describeQueues(
   });
 }
 
-/** Sorted. With `knownBrokers`, a silent master's queues are left out even if the route has them. */
+/** The topic's queues, sorted. If `knownBrokers` is set, queues of silent masters are left out. */
 export async function readQueues(connection: Connection, topic: string): Promise<QueueStatus[]> {
   if (connection.knownBrokers === undefined) return connection.admin.topicStatus(topic);
   const { brokers } = await requireRoute(connection, topic, 'find topic');
@@ -99,7 +97,7 @@ export async function readQueues(connection: Connection, topic: string): Promise
   return (await Promise.all(answers)).flat();
 }
 
-/** `action` is for the message of the failure, for example `delete topic`. */
+/** `action` appears in the failure's message, for example `delete topic`. */
 export async function requireRoute(
   { admin }: Connection,
   topic: string,
@@ -110,7 +108,7 @@ export async function requireRoute(
   throw new Failure('TopicNotFound', `Cannot ${action} "${topic}": no broker has it`);
 }
 
-/** Whether the error says that a topic is missing. It is also missing while its brokers are down. */
+/** Whether the error says that a topic is missing. That also happens while its brokers are down. */
 export function isTopicMissing(error: unknown): error is Failure | RemoteRefusal {
   if (error instanceof Failure) return error.name === 'TopicNotFound';
   return error instanceof RemoteRefusal && error.code === responseCodes.TOPIC_NOT_EXIST;

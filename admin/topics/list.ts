@@ -1,11 +1,11 @@
-/** The topics of a cluster, and which of them users created. */
+/** Lists the topics of a cluster, and tells users' topics from internal ones. */
 import { findNearest } from '../../config/mod.ts';
 import { isDerivedTopic, isRetryTopic, isSystemTopic, replyTopic } from '../../protocol/mod.ts';
 import type { Connection } from '../connection.ts';
 
 export interface TopicSummary {
   readonly topic: string;
-  /** Topics of users are `normal`. */
+  /** Topics that users have created are `normal`. */
   readonly kind: 'normal' | 'retry' | 'dead letter' | 'system';
 }
 
@@ -16,7 +16,7 @@ export async function listTopics({ admin }: Connection): Promise<TopicSummary[]>
   return names.map((topic) => ({ topic, kind: kindOfTopic(topic) }));
 }
 
-/** Tells the kind of a topic. Brokers create topics that are named after them and their cluster. */
+/** Returns a classifier for topics. A topic named after a broker or cluster is a system topic. */
 export function topicKinds(
   clusters: ReadonlySet<string>,
   brokerNames: readonly string[],

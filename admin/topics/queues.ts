@@ -4,7 +4,7 @@ import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 
 export interface QueueSelection {
-  /** May be undefined if the topic is on one broker only. */
+  /** May be undefined if only one broker has the topic. */
   readonly brokerName: string | undefined;
   readonly queueId: number;
 }
@@ -12,7 +12,7 @@ export interface QueueSelection {
 /** The start or end of a queue, a store time, or an offset. */
 export type QueuePosition = StartFrom | number;
 
-/** Throws if there is no such queue, or if several brokers have such a queue. */
+/** Throws if no queue matches, or if queues on several brokers match. */
 export function requireQueue<Queue extends MessageQueue>(
   topic: string,
   queues: readonly Queue[],
@@ -34,7 +34,7 @@ export function requireQueue<Queue extends MessageQueue>(
   throw new AdminError('NotFound', `Topic "${topic}" has no queue ${wanted}: there is ${known}`);
 }
 
-/** A time outside the queue gives the nearest end. An offset outside the queue is refused. */
+/** A time outside the queue maps to the queue's start or end. An offset outside it is refused. */
 export async function offsetAt(
   masters: Masters,
   queue: QueueStatus,
@@ -53,7 +53,6 @@ export async function offsetAt(
   throw new AdminError('OffsetOutOfRange', message);
 }
 
-/** How many messages the queues hold together. */
 export function countMessages(queues: readonly QueueStatus[]): number {
   return queues.reduce((sum, { offsetMax, offsetMin }) => sum + offsetMax - offsetMin, 0);
 }

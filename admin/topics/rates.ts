@@ -17,15 +17,15 @@ export interface TopicRates {
 }
 
 export interface RatesQuery {
-  /** If absent, all topics of users. */
+  /** If absent, all topics that users have created. */
   readonly topic?: string | undefined;
-  /** Includes topics without traffic in the last day. A named topic is always included. */
+  /** Also lists topics without traffic in the last day. A topic given in `topic` is always listed. */
   readonly includeIdle?: boolean | undefined;
 }
 
 const NO_TRAFFIC: Rates = { perSecond: 0, lastDay: 0 };
 
-/** The busiest topic comes first. */
+/** Returns the rates, busiest topic first. */
 export async function readTopicRates(
   connection: Connection,
   { includeIdle = false, topic: only }: RatesQuery = {},

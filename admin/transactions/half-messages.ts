@@ -1,8 +1,8 @@
 /**
  * Reads half messages from the system topics in which a broker keeps them, in RocketMQ's format. The
- * half topic holds the messages, and the operation topic lists the offsets of those that were
- * committed or rolled back. A message may be in the half topic several times: the newest copy is the
- * valid one, and the end of a copy ends the earlier ones too.
+ * half topic holds the messages. The operation topic lists the offsets of the messages that were
+ * committed or rolled back. A message may be in the half topic several times. Only the newest copy is
+ * valid, and a commit or rollback of a copy also ends the earlier copies.
  */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import {
@@ -15,9 +15,9 @@ import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { countMessages } from '../topics/queues.ts';
 
-/** The group under which a broker stores its own offsets in both topics. */
+/** The consumer group under which a broker stores its own offsets in the half and operation topics. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
-/** The most messages that are read from one topic; bounds time and memory. */
+/** Maximum number of messages to read from one topic. This limits time and memory. */
 const MESSAGES_MAX = 100_000;
 const GIVEN_UP_MAX = 10_000;
 
@@ -36,9 +36,9 @@ export interface HalfMessage {
 }
 
 export interface HalfMessages {
-  /** The oldest comes first. */
+  /** Oldest first. */
   readonly messages: readonly HalfMessage[];
-  /** Whether reading stopped at its limit, so that there may be more. */
+  /** Whether reading stopped at a limit, so that there may be more messages. */
   readonly isCut: boolean;
 }
 
@@ -66,7 +66,7 @@ export async function readOpen(
   };
 }
 
-/** The newest half messages that the broker has given up, because no producer answered its checks. */
+/** The newest half messages that the broker gave up on because no producer answered its checks. */
 export async function readGivenUp(
   { direct, inspector }: Connection,
   { address }: BrokerProcess,
@@ -94,7 +94,7 @@ export function byAge(left: HalfMessage, right: HalfMessage): number {
   return left.bornTimestamp - right.bornTimestamp;
 }
 
-/** Visits the messages of a topic, starting at the broker's own offset. */
+/** Visits the messages of a topic, starting at the offset that the broker has stored for itself. */
 async function scan(
   { direct, inspector }: Connection,
   { address }: BrokerProcess,

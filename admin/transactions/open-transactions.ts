@@ -1,6 +1,6 @@
 /**
- * Transactions that no producer has committed or rolled back: counts and lists them, and makes
- * brokers check them again. A transaction is open until its broker gives it up.
+ * Counts and lists transactions that no producer has committed or rolled back, and makes brokers check
+ * them again. A transaction stays open until its broker gives up on it.
  */
 import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
@@ -20,7 +20,7 @@ export type TransactionState = 'open' | 'given up';
 export interface TransactionCount {
   readonly brokerName: string;
   readonly open: number;
-  /** Whether reading stopped at its limit, so that more may be open. */
+  /** Whether reading stopped at a limit, so that more transactions may be open. */
   readonly isCut: boolean;
   /** Null if none is open. */
   readonly oldestTimestamp: number | null;
@@ -35,7 +35,7 @@ export interface TransactionCheck {
 
 export interface TransactionCheckPreview {
   readonly messages: readonly HalfMessage[];
-  /** How many of the selected transactions are left out, because they were committed since. */
+  /** Number of selected transactions that are skipped because they have been committed meanwhile. */
   readonly committed: number;
   readonly masters: readonly BrokerProcess[];
 }
@@ -61,7 +61,7 @@ export async function listTransactions(
   return readAll(await lookUpMasters(connection), state);
 }
 
-/** Throws if an id belongs to no transaction in this state. */
+/** Throws if an id does not match a transaction in the given state. */
 export async function previewTransactionCheck(
   connection: Connection,
   { ids, state }: TransactionCheck,
@@ -73,7 +73,7 @@ export async function previewTransactionCheck(
   return { messages, committed: selected.length - messages.length, masters: masters.all };
 }
 
-/** With their next round of checks, the brokers ask the producers how the transactions ended. */
+/** Makes the brokers ask the producers for the outcome again, in the next round of checks. */
 export async function applyTransactionCheck(
   connection: Connection,
   preview: TransactionCheckPreview,
@@ -113,8 +113,8 @@ function requireTransaction(
 }
 
 /**
- * A transaction stays in the list of given-up transactions even after it was checked again and
- * committed. Another check would deliver its message twice.
+ * Leaves out committed transactions. A transaction stays in the list of abandoned transactions even
+ * after a later check has committed it. Another check would deliver its message twice.
  */
 async function withoutCommitted(
   masters: Masters,

@@ -1,18 +1,19 @@
 /**
- * Changes users on every master, and names the broker groups that were not reached. Gantry's brokers
- * also copy changes from each other, but RocketMQ's do not, and only an answer proves a change.
+ * Changes users on every master, and reports the broker groups that were not reached. Gantry's brokers
+ * also copy changes from each other, but RocketMQ's brokers do not. Only a master's answer proves that
+ * it has the change.
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 
-/** For each master that has answered, the other groups that it knows. */
+/** For each master that answered, the other broker groups that it knows. */
 type GroupLists = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Calls `change` for each of `chosen`; the other masters do not need it. Returns the groups that were
- * reached. Throws `GroupsMissing` if the change is made, but not in all groups.
+ * Calls `change` for each master in `chosen`. The other masters do not need the change. Returns the
+ * broker groups that were reached. Throws `GroupsMissing` if only some groups have the change.
  */
 export async function changeUsers(
   masters: Masters,
@@ -39,7 +40,7 @@ export async function changeUsers(
   const hasEndedAccess = async ({ address, brokerName }: BrokerProcess) =>
     lists.has(brokerName) &&
     (await masters.direct.brokerGroups(address).then(() => false, isDenial));
-  // If the change has ended the caller's access, a group that now denies access too has the change.
+  // If the change revoked the caller's own access, a denial shows that the group has copied it.
   for (const master of chosen.filter(({ brokerName }) => isDenial(failures.get(brokerName)))) {
     const hasCopy = changed && (await hasEndedAccess(changed)) && (await hasEndedAccess(master));
     if (hasCopy) failures.delete(master.brokerName);
@@ -54,7 +55,7 @@ export async function changeUsers(
   throw new AdminError('GroupsMissing', message, { names });
 }
 
-/** Whether the broker has surely not made the change. */
+/** Whether the error proves that the broker has not made the change. */
 export function isRefused(error: unknown): boolean {
   return (
     isDenial(error) || (error instanceof RemoteRefusal && error.failure === 'InvalidParameter')
@@ -74,7 +75,7 @@ export async function readGroupLists(masters: Masters): Promise<GroupLists> {
   );
 }
 
-/** The masters on which a user can be created without changing it in the groups of `having`. */
+/** The masters that neither are in `having` nor share users with a group in `having`. */
 export function mastersToFill(
   masters: Masters,
   lists: GroupLists,
@@ -96,7 +97,7 @@ export async function groupsWithoutMaster(masters: Masters, lists: GroupLists): 
   return [...all].filter((name) => !masters.all.some(({ brokerName }) => brokerName === name));
 }
 
-/** Changes of users no longer wait for this group, unless the group comes back. */
+/** Makes user changes stop waiting for this broker group, unless the group comes back. */
 export async function forgetBrokerGroup(masters: Masters, group: string): Promise<void> {
   const { brokers } = await masters.admin.clusterInfo();
   const known = await masters.askAll(({ address }) => masters.direct.brokerGroups(address));

@@ -1,15 +1,15 @@
 /**
- * Translates `plain_acl.yml`, the file of RocketMQ's ACL 1.0, to users with rules. Whatever means
- * something else afterwards gets a remark. A rule that cannot be understood is an error, because
- * the account could do more without it.
+ * Converts `plain_acl.yml`, the file of RocketMQ's ACL 1.0, to users with rules. Everything whose
+ * meaning changes is reported in a remark. A rule that cannot be parsed is an error, because dropping
+ * it could give the account more rights.
  */
 import type { PolicyEntry, StoredUser } from '../../protocol/bodies/mod.ts';
 import { Failure, isRetryTopic } from '../../protocol/mod.ts';
 
 export interface FoundUsers {
-  /** By name. A name may occur several times. */
+  /** Pairs of name and user. A name may occur several times. */
   readonly users: readonly (readonly [string, StoredUser])[];
-  /** Sentences about what is not carried over. They never contain a password. */
+  /** Notes on what could not be converted. They never contain a password. */
   readonly remarks: readonly string[];
 }
 
@@ -36,7 +36,7 @@ const PERMISSIONS: ReadonlyMap<string, readonly string[]> = new Map([
   ['SUB|PUB', ['Pub', 'Sub']],
 ]);
 
-/** `file` is the parsed YAML, with every scalar as a text or null. Throws a `Failure`. */
+/** `file` is the parsed YAML, in which every scalar is a string or null. Throws a `Failure`. */
 export function usersOfPlainAcl(file: unknown): FoundUsers {
   const top = mappingOf(file ?? {}, 'the file');
   const remarks: string[] = [];
@@ -79,8 +79,9 @@ function rightsOf(account: Mapping, place: string, remark: Remark): Omit<StoredU
 }
 
 /**
- * In ACL 1.0 the default does not apply to a listed name. Here it applies to each action that the rule
- * of that name lacks, so a further default rule denies those actions.
+ * In ACL 1.0, the default permission does not apply to a listed name. In Gantry, it applies to every
+ * action that the name's rule does not mention. So an extra default rule is added to deny those
+ * actions.
  */
 function rulesOfKind(
   account: Mapping,
@@ -130,7 +131,10 @@ function whiteListRemark(pattern: unknown): string {
   return `${quoted(pattern)} is left out. Clients there now need a password and rules too`;
 }
 
-/** After a missing comma or a wrong indent, a value continues with a space and perhaps a password. */
+/**
+ * Whether an error message may quote the value. After a missing comma or a wrong indent, a value may
+ * continue with a space and a password.
+ */
 function isQuotable(value: unknown): boolean {
   return typeof value === 'string' && /^\S+$/.test(value) && !value.includes('secretKey');
 }
@@ -139,7 +143,7 @@ function quoted(value: unknown): string {
   return isQuotable(value) ? JSON.stringify(value) : 'the value';
 }
 
-/** A mistyped line such as `secretKey:abc:` has its password in the key. */
+/** Reports keys by number, not by name: a typo such as `secretKey:abc:` puts a password in the key. */
 function remarkUnknownKeys(mapping: Mapping, known: readonly string[], remark: Remark): void {
   for (const [at, key] of Object.keys(mapping).entries()) {
     if (!known.includes(key)) {
@@ -153,7 +157,7 @@ function mappingOf(value: unknown, place: string): Mapping {
   return isMapping ? (value as Mapping) : refuse(place, 'lines such as "key: value"');
 }
 
-/** Without empty entries. */
+/** Reads a list, and drops its empty entries. */
 function listOf(mapping: Mapping, key: string, place: string): readonly unknown[] {
   const value = mapping[key] || [];
   if (!Array.isArray(value)) refuse(`${key} of ${place}`, 'a list, each entry after a "- "');

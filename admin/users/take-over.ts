@@ -1,4 +1,4 @@
-/** Reads all users of a broker, and creates users from elsewhere on the masters that lack them. */
+/** Imports users: reads all users of a broker, and creates users on the masters that lack them. */
 import { rulesOf } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -17,18 +17,17 @@ export interface ImportPreview {
 
 export interface ImportedUser {
   readonly name: string;
-  /** The user with its password. */
   readonly user: StoredUser;
   /** Whether a master has a user of this name. */
   readonly exists?: boolean;
-  /** The masters that lack the user, and share no users with a master that has it. */
+  /** The masters that lack the user, and cannot copy it from a master that has it. */
   readonly masters: readonly BrokerProcess[];
 }
 
-/** A broker saves changes that arrive together in one write. */
+/** Number of concurrent requests. A broker saves changes that arrive together in one write. */
 const AT_ONCE = 16;
 
-/** The users with their passwords and rules. RocketMQ tells them only to a Super user. */
+/** Reads the users with their passwords and rules. RocketMQ shows these only to a Super user. */
 export async function readUsers(connection: Connection, address: string): Promise<FoundUsers> {
   const users: [string, StoredUser][] = [];
   const remarks: string[] = [];
@@ -66,7 +65,7 @@ export async function previewImport(masters: Masters, found: FoundUsers): Promis
   return { users, remarks };
 }
 
-/** An import would change the users that only an absent group has. */
+/** Throws if a broker group has no master: an import could overwrite users that only it has. */
 export async function requireAllGroups(masters: Masters): Promise<void> {
   const names = await groupsWithoutMaster(masters, await readGroupLists(masters));
   if (names.length === 0) return;
@@ -74,7 +73,7 @@ export async function requireAllGroups(masters: Masters): Promise<void> {
   throw new AdminError('NotFound', message, { names });
 }
 
-/** After a failure, a new preview has the users that are still missing. */
+/** If the import fails, run the preview again: it lists the users that are still missing. */
 export async function applyImport(connection: Connection, preview: ImportPreview): Promise<void> {
   const steps = preview.users.flatMap((imported) =>
     imported.masters.map(
@@ -86,13 +85,13 @@ export async function applyImport(connection: Connection, preview: ImportPreview
   for (let at = 0; at < steps.length; at += AT_ONCE) {
     connection.onProgress(`Creating users: ${Math.floor((100 * at) / steps.length)} %`);
     const running = steps.slice(at, at + AT_ONCE).map((step) => step());
-    // A failure must not interrupt another step between a user and its rules.
+    // Lets all steps finish first, so that a failure does not leave another user without its rules.
     await Promise.allSettled(running);
     await Promise.all(running);
   }
 }
 
-/** A user that lacks one of its rules might have more rights, so the whole user is left out. */
+/** Returns why a rule is invalid. The whole user is then skipped, or it might gain rights. */
 function findProblem({ policies }: StoredUser): string | undefined {
   try {
     rulesOf(policies);
@@ -103,7 +102,7 @@ function findProblem({ policies }: StoredUser): string | undefined {
   }
 }
 
-/** RocketMQ 5.3.3 may let a denial for a prefix win over a more exact rule. Here it never does. */
+/** Warns where a specific Allow wins over a prefix Deny. In RocketMQ 5.3.3, the Deny may win. */
 function orderRemarks(name: string, { policies }: StoredUser): string[] {
   const rules = rulesOf(policies);
   const denials = rules.filter((rule) => !rule.isAllowed && rule.isPrefix && rule.name !== '');
@@ -127,7 +126,8 @@ async function createWhole(
   try {
     await direct.putRules(address, name, policies);
   } catch (error) {
-    // The next import would leave the user without rules. But a deletion reaches all groups.
+    // Deletes the user, because the next import would not add its rules. But a deletion reaches all
+    // groups, so a user that existed before is kept.
     if (exists !== true) await Promise.allSettled([direct.deleteUser(address, name)]);
     throw error;
   }

@@ -1,4 +1,4 @@
-/** Tenants, as each master has them, with their use of the cluster. */
+/** Reads the tenants from each master, with their resource usage in the cluster. */
 import { clusterUseOf, type TenantInfo, type TenantLimit } from '../../protocol/bodies/mod.ts';
 import type { Masters } from '../brokers/masters.ts';
 import { gather } from './users.ts';

@@ -1,4 +1,4 @@
-/** Users and access rules, as each master has them. */
+/** Reads and changes the users and access rules on each master. */
 import { findRuleOf, needOf, whyNoRule } from '../../access/mod.ts';
 import type { UserSettings } from '../../client/mod.ts';
 import type { Policy, PolicyEntry, Quota } from '../../protocol/bodies/mod.ts';
@@ -80,7 +80,7 @@ export async function listRules(masters: Masters, user?: string): Promise<RuleRo
 
 /**
  * Creates the user only where it is missing, so the call can be repeated after a failure or a
- * scale-out. Groups that share their users count as one.
+ * scale-out. Broker groups that share their users count as one group.
  */
 export async function createUser(
   masters: Masters,
@@ -103,7 +103,7 @@ export async function createUser(
   return lacking.map(({ brokerName }) => brokerName);
 }
 
-/** What each broker group decides while it enforces the rules. */
+/** Asks each broker group whether it would allow the access if it enforced the rules. */
 export function checkAccess(masters: Masters, question: AccessQuestion): Promise<AccessVerdict[]> {
   const need = needOf(question.action, question.resource);
   return masters.askAll(async ({ address, brokerName: broker }) => {
@@ -127,7 +127,7 @@ export function checkAccess(masters: Masters, question: AccessQuestion): Promise
   });
 }
 
-/** Joins the equal rows of all masters. */
+/** Reads rows from all masters, and merges equal rows. */
 export async function gather<T extends object>(
   masters: Masters,
   read: (address: string) => Promise<T[]>,

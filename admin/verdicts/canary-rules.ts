@@ -1,6 +1,6 @@
 /**
- * Rules about a group with a canary. Each version has its own member and its own offset in a queue. The
- * lag of the queue is the lag of the version that is behind.
+ * Rules about a group with a canary. In each queue, each version has its own member and its own offset.
+ * The lag of the queue is the lag of the version that is further behind.
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { type ConsumerVersion, versionOfClient } from '../../protocol/bodies/mod.ts';
@@ -16,10 +16,10 @@ import { type Cause, type Evidence, lagFacts } from './verdict.ts';
 
 type Warning = Pick<Cause, 'kind' | 'facts'>;
 
-/** A version is the cause of a lag if its lag is this many times the other version's lag. */
+/** A version counts as the cause of the lag if it has this many times the other version's lag. */
 const LAG_FACTOR = 2;
 
-/** What is wrong with the setup of a canary, also while no message waits. */
+/** Finds mistakes in the setup of a canary, even if no messages are waiting. */
 export function canaryWarningsOf(canary: Canary | undefined): Warning[] {
   if (!canary?.rule) return [];
   const { brokers, members, rule, topics } = canary;
@@ -38,7 +38,7 @@ export function canaryWarningsOf(canary: Canary | undefined): Warning[] {
   if (!brokers.some((one) => one.isSupported && one.rule !== null)) return warnings;
   const facts = { consumers: rule.consumers, timeoutMs: 1000 * rule.timeoutSeconds };
   const count = members.filter(({ version }) => version === 'canary').length;
-  // A consumer that sends no heartbeats is no member, but its requests keep the canary running.
+  // A consumer that sends no heartbeats is not a member, but its requests keep the canary running.
   if (count === 0 && topics.every(({ phase }) => phase !== 'running')) {
     warnings.push({ kind: 'canaryAbsent', facts });
   }
@@ -46,7 +46,7 @@ export function canaryWarningsOf(canary: Canary | undefined): Warning[] {
   return warnings;
 }
 
-/** A version without members explains the queues in which this version is behind. */
+/** Finds setup problems. If a version has no members, that explains the lag of that version. */
 export function findCanarySetup(evidence: Evidence): Cause[] {
   const { canary, members, open } = evidence;
   const divided = dividedQueues(canary);
@@ -68,7 +68,7 @@ export function findCanarySetup(evidence: Evidence): Cause[] {
   return [...causes, ...findLaggingVersion({ ...evidence, open: awaited })];
 }
 
-/** The rates and the number of members cover both versions, so they cannot explain this lag. */
+/** Finds lag that one version causes. Rates and member counts cannot show it: they cover both. */
 export function findLaggingVersion({ canary, open }: Evidence): Cause[] {
   const divided = dividedQueues(canary);
   const behind = Map.groupBy(open.filter(isBehind), ({ topic }) => topic);
@@ -92,8 +92,8 @@ export function findLaggingVersion({ canary, open }: Evidence): Cause[] {
 }
 
 /**
- * Returns a filter that keeps the holders of the version that is behind in a queue. So the other
- * rules judge that version, as if it were the whole group.
+ * Returns a filter that keeps, for each queue, only the members of the version that is behind. The
+ * other rules then treat that version as if it were the whole group.
  */
 export function laggingHolders(canary: Canary | undefined) {
   const divided = dividedQueues(canary);
@@ -109,7 +109,7 @@ export function laggingHolders(canary: Canary | undefined) {
   };
 }
 
-/** The version whose members must work for the lag of the queue to fall. */
+/** The version whose members must consume to reduce the lag of the queue. */
 function laggingOf({ lag, phase }: CanaryQueue): ConsumerVersion {
   return phase !== 'handedBack' && lag.canary > lag.stable ? 'canary' : 'stable';
 }

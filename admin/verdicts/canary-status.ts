@@ -1,4 +1,4 @@
-/** The canary of a group on all masters, with warnings about its setup. No member is asked. */
+/** The state of a group's canary on all masters, with setup warnings. Members are not queried. */
 import { requireGroupName } from '../../protocol/mod.ts';
 import { askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
 import { withMasters } from '../brokers/masters.ts';
@@ -17,7 +17,7 @@ export interface CanaryStatus {
   /** Null if the group has no canary, and has caught up after the last one. */
   readonly canary: Canary | null;
   readonly warnings: readonly Finding<VerdictKind>[];
-  /** The broker groups that did not answer. No figure includes them. */
+  /** The broker groups that did not answer. They are missing from all figures. */
   readonly gaps: readonly Gap[];
 }
 

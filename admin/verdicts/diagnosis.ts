@@ -1,4 +1,4 @@
-/** Why a group is behind: its verdicts, with the figures of its members and queues. */
+/** Explains why a group is behind: the verdicts, with the figures of its members and queues. */
 import {
   type GroupSubscription,
   type MessageQueue,
@@ -34,13 +34,13 @@ export type DiagnosisQuery = MembersQuery;
 export interface Diagnosis {
   readonly group: string;
   readonly timestamp: number;
-  /** The worst comes first. Empty if the group keeps up. */
+  /** Most severe first. Empty if the group keeps up. */
   readonly verdicts: readonly Verdict[];
-  /** The sum over `queues` and `lite`. Broadcast mode has no queues, since brokers lack the offsets. */
+  /** The sum over `queues` and `lite`. In broadcast mode `queues` is empty: brokers lack the offsets. */
   readonly lag: number;
   /** Age of the oldest waiting message. */
   readonly lagMs: number | null;
-  /** Over the last minute, in the group's topics without its retries. */
+  /** The average over the last minute, for the group's topics. Retries are excluded. */
   readonly inPerSecond: number | null;
   readonly outPerSecond: number | null;
   readonly messageModel: Observations['messageModel'];
@@ -49,15 +49,15 @@ export interface Diagnosis {
   readonly queues: readonly DiagnosedQueue[];
   /** Present only if the group consumes lite topics. */
   readonly lite?: GroupLiteLag;
-  /** Only while the group has a canary, or catches up after one. */
+  /** Present only while the group has a canary, or is catching up after a canary. */
   readonly canary?: Canary;
-  /** The broker groups that did not answer. No figure includes them. */
+  /** The broker groups that did not answer. They are missing from all figures. */
   readonly gaps: readonly Gap[];
 }
 
 /** POP members share all queues, so their `queues` and `lag` are null. */
 export interface DiagnosedMember extends MemberReport {
-  /** This field and the next are null if the member gave no report. */
+  /** This field and the next are null if the member sent no report. */
   readonly protocol: 'remoting' | 'grpc' | null;
   readonly subscriptions: readonly GroupSubscription[] | null;
 }
@@ -73,13 +73,13 @@ export interface DiagnosedQueue extends MessageQueue {
   readonly owners: readonly string[];
   /** Messages that were delivered and are not finished. */
   readonly inFlight: number | null;
-  /** Null if the group does not pop from the queue, or the broker does not tell. */
+  /** Null if the group does not pop from the queue, or the broker does not report POP state. */
   readonly pop: PopQueueState | null;
 }
 
 /**
- * Takes half a second more if a queue seems stuck, and three seconds at most if a master or member is
- * silent. Throws if all masters answer and none has the group.
+ * Diagnoses a group. Takes half a second longer if a queue seems stuck, and at most three seconds if a
+ * master or member does not answer. Throws if all masters answer and none has the group.
  */
 export async function diagnoseGroup(
   connection: Connection,

@@ -16,17 +16,17 @@ import { isFiltered } from './stuck-rules.ts';
 import { byWait, type Cause, type Evidence, lagFacts, sumOf } from './verdict.ts';
 
 const HOUR_MS = 3_600_000;
-/** The least number of failures in one minute that is reported. */
+/** Minimum number of failures per minute for a verdict. */
 const FAILURES_MIN = 5;
 const FAILED_RATIO_MIN = 0.1;
 const SAMPLES_MAX = 5;
-/** A queue or member stands out if it has this share of a topic's lag, and this many messages. */
+/** The lag is uneven if one queue or member has this share of it, and at least this many messages. */
 const UNEVEN = { ratio: 0.8, lag: 100 };
 /** Rates count as different if one is this many times the other. */
 const RATE_MARGIN = 1.05;
-/** Messages still arrive if the newest is no older than this. */
+/** Messages count as still arriving if the newest message is at most this old. */
 const ARRIVING_MS = 10_000;
-/** The part of the retention after which a waiting message is in danger. */
+/** A waiting message counts as about to expire after this fraction of the retention time. */
 const EXPIRING_RATIO = 0.75;
 
 export interface Flow {
@@ -34,7 +34,7 @@ export interface Flow {
   readonly outPerSecond: number;
 }
 
-/** Java members count their failures. The failures of other members show in the stored copies. */
+/** Finds failing handlers. Java members report failures; for others, stored retries are counted. */
 export function findFailures({ brokers, members, open, queues }: Evidence): Cause[] {
   const work = members.flatMap(({ state }) => state?.work ?? []);
   const counted = 60 * sumOf(work, (it) => it.failedPerSecond);
@@ -45,7 +45,7 @@ export function findFailures({ brokers, members, open, queues }: Evidence): Caus
       ? [counted, counted + 60 * sumOf(work, (it) => it.consumedPerSecond)]
       : [stored, Math.max(stored, 60 * sumOf(topics, (it) => it.outPerSecond))];
   const failedRatio = failures / deliveries;
-  // An ordered member stores no copies. If one of its queues is stuck, that verdict says more.
+  // An ordered member stores no retries. If one of its queues is stuck, that verdict is more useful.
   const isExplained = stored === 0 && open.length < queues.length;
   const isOften = failures >= FAILURES_MIN && failedRatio >= FAILED_RATIO_MIN;
   if (members.length === 0 || !isOften || isExplained) return [];
@@ -61,7 +61,7 @@ export function findFailures({ brokers, members, open, queues }: Evidence): Caus
   ];
 }
 
-/** Without order, POP members share all queues, so it does not matter which queue has the lag. */
+/** Finds a queue or member with most of the lag. Unordered POP is exempt: members share all queues. */
 export function findUnevenLag(evidence: Evidence): Cause[] {
   const { gaps, holdersOf } = evidence;
   return topicsBehind(evidence).flatMap(({ topic, all, open }): Cause[] => {
@@ -89,7 +89,7 @@ export function findUnevenLag(evidence: Evidence): Cause[] {
   });
 }
 
-/** The last rule for a topic: every queue that is still behind gets one of these verdicts. */
+/** The last rule for a topic. It gives a verdict to every queue whose lag is still unexplained. */
 export function compareRates(evidence: Evidence): Cause[] {
   return topicsBehind(evidence).map(({ topic, all, open }): Cause => {
     const queues = open.filter(({ lag }) => lag > 0);
@@ -117,7 +117,7 @@ export function compareRates(evidence: Evidence): Cause[] {
   });
 }
 
-/** An offset of 0 may stand for a queue that the group has never read, where nothing was lost. */
+/** Finds expired or expiring messages. An offset of 0 may only mean that a queue was never read. */
 export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
   const lostIn = ({ consumerOffset, isAtZero, offsetMin }: ObservedQueue): number =>
     consumerOffset > 0 || isAtZero ? Math.max(0, (offsetMin ?? 0) - consumerOffset) : 0;
@@ -146,7 +146,7 @@ export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
   return [{ kind: 'messagesExpiring', facts, queues: endangered }];
 }
 
-/** Brokers count what is fetched, and members fetch far ahead. So the members' counts are preferred. */
+/** The rates of a topic. Prefers the members' counts: brokers count fetches, which run far ahead. */
 export function flowOf({ brokers, members }: Observations, topic: string): Flow {
   const rates = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
   const work = members.map(({ state }) => state?.work.find((it) => it.topic === topic));
@@ -159,7 +159,7 @@ export function flowOf({ brokers, members }: Observations, topic: string): Flow 
   };
 }
 
-/** The topics with an unexplained queue that is behind. */
+/** The topics that have a queue whose lag no earlier rule has explained. */
 function topicsBehind({ open, queues }: Evidence) {
   const byTopic = Map.groupBy(queues, ({ topic }) => topic);
   return [...Map.groupBy(open, ({ topic }) => topic)]
@@ -167,7 +167,7 @@ function topicsBehind({ open, queues }: Evidence) {
     .map(([topic, own]) => ({ topic, open: own, all: byTopic.get(topic) ?? own }));
 }
 
-/** A queue has no lock between two pops, so the setting of the group counts too. */
+/** Also checks the group's setting, because a queue has no order lock between two pops. */
 function popsInOrder({ brokers }: Evidence, queues: readonly ObservedQueue[]): boolean {
   return (
     brokers.some(({ settings }) => settings?.order) || queues.some(({ pop }) => pop?.isOrdered)
@@ -175,8 +175,8 @@ function popsInOrder({ brokers }: Evidence, queues: readonly ObservedQueue[]): b
 }
 
 /**
- * With a filter, fewer messages go out than come in even if the group keeps up. After a burst, the
- * rate stays high for a minute although nothing arrives.
+ * Whether the members are too few for the incoming messages. Rates can mislead: with a filter, fewer
+ * messages go out than come in, and after a burst, the rate stays high for a minute.
  */
 function isOverloaded(evidence: Evidence, topic: string, queues: readonly ObservedQueue[]) {
   const { brokers, holdersOf, members, timestamp } = evidence;

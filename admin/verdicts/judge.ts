@@ -1,8 +1,9 @@
 /**
- * Makes the verdicts from the observations. Pure.
+ * Derives the verdicts from the observations. No I/O.
  *
- * The rules run from causes to symptoms. A verdict explains the queues that it names, and later rules
- * skip those queues: a queue that nobody may read is not also called unowned, hot and slow.
+ * The rules run in order, from causes to symptoms. A verdict explains the queues that it names, and
+ * later rules skip those queues. For example, an unreadable queue is not also reported as unowned, hot
+ * and slow.
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { bySeverity, findingOf } from '../findings/finding.ts';
@@ -48,12 +49,12 @@ const RULES: readonly Rule[] = [
   findUnevenLag,
   compareRates,
   findUnreadLiteTopics,
-  // Expiry is a consequence of any cause, so it neither hides a verdict nor is hidden.
+  // Expiry can follow from any cause, so it is reported in addition to the other verdicts.
   findExpiry,
 ];
 const KINDS = Object.keys(verdictTexts);
 
-/** The worst verdict comes first. A group that keeps up without failures has none. */
+/** Returns the verdicts, most severe first. A group that keeps up without failures has none. */
 export function judgeGroup(observations: Observations): Verdict[] {
   const holders = holdersByQueue(observations.members);
   const lagging = laggingHolders(observations.canary);

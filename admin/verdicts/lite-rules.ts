@@ -9,7 +9,7 @@ export function findUnreadLiteTopics(evidence: Evidence): Cause[] {
   const { lag, lagMs, liteTopics, parentTopic: topic } = lite;
   const facts = { lag, lagMs: lagMs ?? '?', topic, liteTopic: liteTopics[0]?.liteTopic ?? '?' };
   const hasNoMembers = evidence.members.length === 0 && !mayHideMembers(evidence);
-  // If ordinary queues have lag too, the verdict `noMembers` exists already.
+  // If ordinary queues have lag too, another rule has already reported `noMembers`.
   if (hasNoMembers && !evidence.queues.some((queue) => queue.lag > 0)) {
     return [{ kind: 'noMembers', facts, queues: [] }];
   }

@@ -1,4 +1,4 @@
-/** What was seen of a group at one moment: plain data, from which the rules make the verdicts. */
+/** A snapshot of a consumer group as plain data, from which the rules derive the verdicts. */
 
 import {
   type AssignedQueue,
@@ -31,7 +31,7 @@ export interface Observations {
   readonly brokers: readonly ObservedBroker[];
   readonly members: readonly ObservedMember[];
   readonly queues: readonly ObservedQueue[];
-  /** Only while the group has a canary, or catches up after one. */
+  /** Present only while the group has a canary, or is catching up after a canary. */
   readonly canary?: Canary | undefined;
   readonly gaps: readonly Gap[];
 }
@@ -49,9 +49,9 @@ export interface ObservedBroker {
   readonly isReadable: boolean | null;
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
-  /** Messages that the group has popped in the last minute; null if the broker does not tell. */
+  /** Messages that the group has popped in the last minute. Null if the broker does not report it. */
   readonly recentPops: number | null;
-  /** Copies that were stored as retries or dead letters in the last minute. */
+  /** Number of retries and dead letters that were stored in the last minute. */
   readonly recentFailures: number;
   readonly failureSamples: readonly MessagePlace[];
 }
@@ -63,12 +63,12 @@ export interface ObservedTopic extends Cleanup {
   /** 0 if the topic has no message. */
   readonly lastStoreTimestamp: number;
   readonly inPerSecond: number;
-  /** What the group fetches, which includes what its members have not finished yet. */
+  /** The rate at which the group fetches messages, whether or not its members have finished them. */
   readonly outPerSecond: number;
 }
 
 export interface ObservedMember extends GroupMember {
-  /** Null if the member gave no report: it refused, or did not answer in time. */
+  /** Null if the member refused to report, or did not answer in time. */
   readonly state: MemberState | null;
   readonly refusal: string | null;
   /** Whether one broker has several connections with this client id. */
@@ -77,26 +77,26 @@ export interface ObservedMember extends GroupMember {
 
 export interface ObservedQueue extends QueueLag {
   readonly offsetMin: number | null;
-  /** Whether an offset of 0 below expired messages was really committed; 0 may also mean no offset. */
+  /** Whether the group really committed offset 0 before messages expired. 0 may also mean no offset. */
   readonly isAtZero?: boolean;
-  /** The first message that was not delivered. */
+  /** The offset of the first message that has not been delivered. */
   readonly pullOffset: number;
   /** Age of the oldest waiting message. */
   readonly lagMs: number | null;
-  /** Null if the group does not pop from the queue, or the broker does not tell. */
+  /** Null if the group does not pop from the queue, or the broker does not report POP state. */
   readonly pop: PopQueueState | null;
-  /** Null unless the queue seemed stuck and a second look at it succeeded. */
+  /** Null unless the queue seemed stuck and was successfully checked a second time. */
   readonly recheck: Recheck | null;
 }
 
-/** A queue about half a second after the first look. */
+/** The state of a queue about half a second after the first check. */
 export interface Recheck {
   readonly pullOffset: number;
   readonly pop: PopQueueState | null;
   readonly holders: readonly Holder[];
   /**
-   * With a tag filter: how many of the first delivered messages match the filter. Other messages are
-   * skipped, which must not be mistaken for finished work.
+   * If the group has a tag filter: how many of the first delivered messages match it. The other
+   * messages are skipped, and must not be counted as finished work.
    */
   readonly matching: number | null;
 }
@@ -122,7 +122,7 @@ export function findLiteLagOf({ brokers, timestamp }: Observations) {
   return { ...lite, lagMs: lite.lag === 0 ? 0 : ageMs };
 }
 
-/** The members that report each queue, by `showQueue`. */
+/** The members that report holding each queue. The key is `showQueue(queue)`. */
 export function holdersByQueue(members: readonly ObservedMember[]): Map<string, Holder[]> {
   const all = members.flatMap(({ clientId, state }) =>
     (state?.queues ?? []).filter((it) => !it.isDropped).map((it) => ({ ...it, clientId })),
@@ -142,14 +142,14 @@ export function findSubscription(
   return state?.subscriptions.find((subscription) => subscription.topic === topic);
 }
 
-/** The filter in a form that is equal for equal filters; `*` if it lets every message pass. */
+/** Normalizes the filter, so that equal filters compare equal. `*` if every message passes. */
 export function filterOf({ expression, expressionType }: GroupSubscription): string {
   if (expressionType === 'SQL92') return expression.trim();
   const tags = splitTagExpression(expression).filter((tag) => tag !== '');
   return tags.length === 0 || tags.includes('*') ? '*' : [...new Set(tags)].toSorted().join(' || ');
 }
 
-/** How long the member has run; null if it does not say. */
+/** How long the member has been running, or null if it does not report its start time. */
 export function findUptimeMs({ state }: ObservedMember, nowMs: number): number | null {
   return state === null || state.startTimestamp <= 0 ? null : nowMs - state.startTimestamp;
 }

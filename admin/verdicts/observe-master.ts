@@ -1,4 +1,4 @@
-/** Reads what one master knows about a group. The number of requests depends only on its topics. */
+/** Reads what one master knows about a group. The number of requests depends only on the topics. */
 
 import {
   type GroupMembers,
@@ -35,11 +35,11 @@ export interface MasterView {
   readonly canary: CanaryOnMaster;
   readonly messageModel: GroupMembers['messageModel'];
   readonly queues: readonly ObservedQueue[];
-  /** Queues of subscribed topics in which the group has no offset yet. They count from 0. */
+  /** Queues of subscribed topics in which the group has no offset yet. Their lag counts from 0. */
   readonly unstarted: readonly ObservedQueue[];
 }
 
-/** Calls `onMembers` as early as possible, so that the members can be asked meanwhile. */
+/** Calls `onMembers` as early as possible, so that the members can be queried in parallel. */
 export async function observeMaster(
   at: GroupAtMaster,
   onMembers: (members: GroupMembers) => void,
@@ -56,7 +56,7 @@ export async function observeMaster(
     groups.entry(master.address, group),
   ]);
   const started = Map.groupBy(progress.queues, ({ topic }) => topic);
-  // A group may subscribe to the retry topic of another group, if the name fits both groups.
+  // Hides retry topics that the caller may not see. One name can fit another group's retry topic.
   const subscribed = (members?.subscriptions ?? [])
     .map(({ topic }) => topic)
     .filter((topic) => !isRetryTopic(topic) || connection.isVisible?.(topic) !== false);
@@ -75,7 +75,7 @@ export async function observeMaster(
     all.some(isBehind) || lite?.lag ? readLimits(at) : UNKNOWN_LIMITS,
   ]);
   const isStarted = (queue: ObservedQueue) => started.has(queue.topic) || queue.pop !== null;
-  // A lite consumer subscribes to the parent, but does not read its queues.
+  // A lite consumer subscribes to the parent topic, but does not read that topic's queues.
   const read = subscribed.filter((topic) => topic !== lite?.parentTopic);
   return {
     broker: {
@@ -96,8 +96,8 @@ export async function observeMaster(
 }
 
 /**
- * Adds the queues of those `topics` that the view lacks. A topic may have come to this master after the
- * members had left, so that only other masters know that the group reads it.
+ * Adds the queues of the `topics` that are missing from the view. If this master got a topic after the
+ * members had left, only the other masters know that the group reads the topic.
  */
 export async function withTopics(
   at: GroupAtMaster,
@@ -141,7 +141,7 @@ async function observeTopic(
     const place = { group, topic, queueId: one.queueId };
     const queue = {
       ...queueLag(one),
-      // Expired messages do not wait any more.
+      // Expired messages do not count as lag.
       lag: Math.max(0, one.brokerOffset - Math.max(0, one.consumerOffset, offsetMin ?? 0)),
       pullOffset: one.pullOffset,
       offsetMin,
@@ -153,7 +153,7 @@ async function observeTopic(
   });
   const queues = await Promise.all(observing);
   const isReadable = (config.perm & PERMISSION.read) !== 0;
-  // A broker has no statistic for what it has never counted.
+  // A broker has no statistic until it has counted a message, so a missing rate means 0.
   const rates = { inPerSecond: put?.perSecond ?? 0, outPerSecond: got?.perSecond ?? 0 };
   const lastStoreTimestamp = Math.max(0, ...statuses.map((it) => it.lastUpdateTimestamp));
   const facts = {
@@ -181,11 +181,11 @@ function lagMsOf(
   if (times.firstTimestamp <= 0) return null;
   const firstAgeMs = Math.max(0, nowMs - times.firstTimestamp);
   if (consumerOffset <= (offsetMin ?? 0)) return firstAgeMs;
-  // If a Java broker does not find the message, it counts from 1970.
+  // A Java broker that cannot find the message reports the time since 1970, which is ignored.
   return times.lagMs > nowMs / 2 ? null : Math.max(0, times.lagMs);
 }
 
-/** Counts the copies of the last minute in the queues of retries and dead letters. */
+/** Counts the messages that were stored in the retry and dead-letter queues in the last minute. */
 async function readFailures(
   { connection: { direct, runtime }, master }: GroupAtMaster,
   queues: readonly QueueStatus[],
@@ -208,7 +208,7 @@ async function readFailures(
   };
 }
 
-/** A user who may look at the group need not have the right to read the broker's settings. */
+/** Tolerates a refusal: a user who may see the group may lack the right to read broker settings. */
 async function readLimits({
   connection,
   master,
@@ -216,7 +216,7 @@ async function readLimits({
   try {
     const settings = await connection.direct.brokerConfig(master.address);
     const permission = settings.get('brokerPermission');
-    // RocketMQ has nothing to add, and may need seconds for this answer.
+    // Asks only Gantry. RocketMQ's runtime info has nothing useful here, and can take seconds.
     const info = settings.has('retentionStartsAt')
       ? await connection.direct.runtimeInfo(master.address)
       : undefined;

@@ -1,6 +1,6 @@
 /**
- * Collects the observations of a group from its masters and members. Whoever has not answered after
- * `FIRST_LOOK_MS` is reported as silent.
+ * Collects the observations of a group from its masters and members. A master or member that has not
+ * answered after `FIRST_LOOK_MS` is reported as silent.
  */
 import { type GroupMember, type GroupMembers, RemoteRefusal } from '../../client/mod.ts';
 import { isRetryTopic, requireGroupName, responseCodes } from '../../protocol/mod.ts';
@@ -31,7 +31,7 @@ const FIRST_LOOK_MS = 2200;
 const JOIN_MS = 2000;
 
 interface AskedMember {
-  /** The master that forwards the questions. */
+  /** The master that forwards requests to the member. */
   readonly master: BrokerProcess;
   readonly answer: Promise<ObservedMember>;
 }
@@ -58,7 +58,7 @@ export async function observeGroup(
         if (report.state !== null) answeredMs = clock.monotonicMs();
         return { ...member, ...report, isDuplicate: twin !== undefined };
       });
-      // The answer is awaited only after the masters have answered.
+      // Avoids an unhandled rejection: the answer is awaited only after the masters have answered.
       answer.catch(() => undefined);
       asked.set(clientId, { master: at.master, answer });
     }
@@ -68,7 +68,7 @@ export async function observeGroup(
     return { at, view: await observeMaster(at, (members) => askMembers(at, members)) };
   });
   const members = await Promise.all(Array.from(asked.values(), ({ answer }) => answer));
-  // Members tell each master their topics. Without members, the masters' views must be joined.
+  // Members tell every master their topics. If there are no members, merge the masters' topics.
   const views =
     members.length > 0 ? answers.map(({ view }) => view) : await joinViews(clock, answers, gaps);
   const isMissing = views.every(({ broker }) => broker.settings === null) && members.length === 0;
@@ -90,7 +90,7 @@ export async function observeGroup(
   return { ...first, queues: await recheckQueues(masters, first, { relays, answeredMs }) };
 }
 
-/** A master that stops answering is added to `gaps`. */
+/** Gives each master's view the topics of all masters. A master that fails is added to `gaps`. */
 async function joinViews(
   clock: Clock,
   answers: readonly { readonly at: GroupAtMaster; readonly view: MasterView }[],
@@ -107,7 +107,7 @@ async function joinViews(
   return (await Promise.all(joined)).flat();
 }
 
-/** Stacks are requested separately: a proxy answers at once, unless it must ask its client. */
+/** Stacks are requested separately, because they force a proxy to ask its client, which is slow. */
 async function askMember(
   { connection: { inspector }, master, group }: GroupAtMaster,
   { clientId }: GroupMember,
@@ -130,7 +130,10 @@ async function askMember(
   return { state: null, refusal: isBusy ? 'It is answering questions about other groups' : null };
 }
 
-/** A new member may begin at the end of a topic, and needs some time to commit its first offset. */
+/**
+ * Skips queues without an offset if a member has just started. That member may begin at the end of the
+ * topic, and needs time to commit its first offset.
+ */
 function queuesOf(
   views: readonly MasterView[],
   seen: Pick<Observations, 'members' | 'timestamp'>,

@@ -1,6 +1,6 @@
 /**
- * The second look at queues that seem stuck. One look cannot tell a stuck message from one that is just
- * being processed, so the verdict "stuck" needs two looks. Healthy groups need only one.
+ * Checks queues that seem stuck a second time. One check cannot tell a stuck message from a message
+ * that is being processed, so the verdict "stuck" needs two checks. Healthy groups need only one.
  */
 import { showQueue } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -19,17 +19,17 @@ import {
 
 const PAUSE_MS = 500;
 const SECOND_LOOK_MS = 600;
-/** With a tag filter, at most this many messages are read from at most this many queues. */
+/** Limits on the messages and queues that are read to count the matches of a tag filter. */
 const COUNTED = { messages: 64, queues: 4 };
 
 export interface FirstLook {
-  /** The address of the master that forwards questions to a member, by client id. */
+  /** For each client id, the address of the master that forwards requests to that member. */
   readonly relays: ReadonlyMap<string, string>;
   /** When the last member answered, on the monotonic clock. */
   readonly answeredMs: number;
 }
 
-/** Returns all queues; the queues that seemed stuck have their `recheck`. */
+/** Returns all queues. Those that seemed stuck have the field `recheck` set. */
 export async function recheckQueues(
   masters: Masters,
   first: Observations,
@@ -114,7 +114,7 @@ async function readProgressAgain(
   return new Map((await Promise.all(asked)).flat());
 }
 
-/** Reads the delivered messages from the first unfinished one on, and counts those with a wanted tag. */
+/** Counts the delivered messages that match the tag filter, starting at the first unfinished one. */
 async function countMatching(
   { masters, first, attempt }: Look,
   suspects: readonly ObservedQueue[],

@@ -49,14 +49,14 @@ export function findNoMembers(evidence: Evidence): Cause[] {
   return [{ kind: 'noMembers', facts: lagFacts(waiting), queues: waiting }];
 }
 
-/** A Java broker does not know the clients of a Java proxy, so there deliveries count as members. */
+/** Whether unlisted members may exist: a Java broker delivers to a Java proxy's clients unseen. */
 export function mayHideMembers({ brokers }: Evidence): boolean {
   return brokers.some(
     ({ recentPops, topics }) => recentPops === null && topics.some((it) => it.outPerSecond > 0),
   );
 }
 
-/** POP members may consume different topics, because they own no queues. Their filters must agree. */
+/** Finds members with different subscriptions. POP members may differ in topics, but not in filters. */
 export function findDifferentSubscriptions({ members, queues }: Evidence): Cause[] {
   const subscribers = members.filter((member) => topicsOf(member).length > 0);
   return [...new Set(subscribers.flatMap(topicsOf))].toSorted().flatMap((topic): Cause[] => {
@@ -86,7 +86,7 @@ export function findDifferentSubscriptions({ members, queues }: Evidence): Cause
   });
 }
 
-/** A silent member cannot report its queues, so it is blamed for the queues that nobody reports. */
+/** Blames members that do not answer for the queues that no other member reports. */
 export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause[] {
   const silent = members.filter(({ state, refusal }) => state === null && refusal === null);
   const queues = open.filter(
@@ -101,7 +101,7 @@ export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause
   return [{ kind: 'memberSilent', facts, queues, members: silent.map((it) => it.clientId) }];
 }
 
-/** Members with one id compute the same share. Only one of them is asked for its queues. */
+/** Finds duplicate client ids. Such members take the same queues, and only one of them is queried. */
 export function findDuplicateIds(evidence: Evidence): Cause[] {
   const members = evidence.members
     .filter(({ isDuplicate, state }) => isDuplicate && state?.mode !== 'pop')
@@ -131,7 +131,10 @@ export function findSharedQueues(evidence: Evidence): Cause[] {
   return [{ kind: 'queueShared', facts, queues, members }];
 }
 
-/** Only push members report all their queues. After a start, they need time to share them. */
+/**
+ * Queues that no member owns. Known only if all members are push consumers and have had time to
+ * rebalance, because other members do not report all their queues.
+ */
 function unownedOf(evidence: Evidence): ObservedQueue[] {
   const { holdersOf, members, open } = evidence;
   const isReported = members.every(({ state }) => state?.mode === 'push');

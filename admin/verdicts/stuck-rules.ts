@@ -1,6 +1,7 @@
 /**
- * Rules about queues that stand still. Each rule needs the same first unfinished message in both looks.
- * The age of that message proves nothing more: in a backlog, every message is old.
+ * Rules about queues that make no progress. Each rule requires that both checks saw the same first
+ * unfinished message. The age of that message alone proves nothing, because in a backlog every message
+ * is old.
  */
 import { type MemberState, type PopQueueState, showQueue } from '../../client/mod.ts';
 import { HANG_MS } from '../groups/members.ts';
@@ -25,13 +26,13 @@ import {
   sumOf,
 } from './verdict.ts';
 
-/** Overtaken: the finished later messages are at least this many, and at least as many as the open ones. */
+/** A message counts as overtaken if at least this many later messages are finished. */
 const OVERTAKEN_MIN = 3;
 const ATTEMPTS_MIN = 3;
-/** A rate covers a minute and is sampled every ten seconds. */
+/** A rate covers one minute and is sampled every ten seconds, so it can reach back this far. */
 const RATE_SPAN_MS = 70_000;
 
-/** A queue whose only member has the same first unfinished message in both looks. */
+/** A queue whose only member reported the same first unfinished message in both checks. */
 interface HeldQueue {
   readonly queue: ObservedQueue;
   readonly holder: Holder;
@@ -68,7 +69,7 @@ export function findHeldOffsets(evidence: Evidence): Cause[] {
   return mergeCauses(overtaken.map((held) => heldCause('messageHoldsOffset', held)));
 }
 
-/** A member that works in one queue does not hang, even if its other queues wait for a thread. */
+/** A member does not hang if it makes progress in any queue, even if other queues wait for a thread. */
 export function findHangingMembers(evidence: Evidence): Cause[] {
   const { members, timestamp } = evidence;
   const held = heldQueues(evidence).filter(({ queue }) => (queue.lagMs ?? 0) >= HANG_MS);
@@ -110,7 +111,7 @@ export function findIdleMembers(evidence: Evidence): Cause[] {
   ];
 }
 
-/** An unacknowledged message explains a queue's lag only if no other message waits long there. */
+/** Blames an unacknowledged message for a queue's lag, but only if the queue has no other backlog. */
 export function findUnacknowledged(evidence: Evidence): Cause[] {
   const left = poppedQueues(evidence).filter(({ queue, pop, oldest }) => {
     if (pop.isOrdered || queue.brokerOffset - queue.pullOffset > pop.inFlight) return false;
@@ -120,7 +121,7 @@ export function findUnacknowledged(evidence: Evidence): Cause[] {
   return mergeCauses(left.map((one) => poppedCause('messageUnacknowledged', one, evidence)));
 }
 
-/** The longest wait comes first. */
+/** Finds the `HeldQueue`s, sorted by waiting time, longest first. */
 function heldQueues({ holdersOf, members, open, timestamp }: Evidence): HeldQueue[] {
   const settled = members.filter((it) => (findUptimeMs(it, timestamp) ?? BEHIND_MS) >= BEHIND_MS);
   const states = new Map(settled.map(({ clientId, state }) => [clientId, state]));
@@ -149,7 +150,10 @@ function poppedQueues({ open }: Evidence): PoppedQueue[] {
     });
 }
 
-/** An ordered member notes the time whenever it takes a message, and rests after each failure. */
+/**
+ * Whether an ordered member keeps failing on one message. Such a member updates its timestamp at each
+ * attempt, and pauses after each failure.
+ */
 function isFailingInOrder({ queue, holder, later, state }: HeldQueue): boolean {
   const work = state.work.find(({ topic }) => topic === queue.topic);
   if (!state.isOrdered || work === undefined || work.failedPerSecond === 0) return false;
@@ -165,7 +169,7 @@ function isOvertaken(
   offset: number,
   unfinished: number,
 ): boolean {
-  // It is not known how many of the later messages were for the other version.
+  // With a canary, it is unknown how many of the later messages were meant for the other version.
   if (canary !== undefined) return false;
   const delivered = isFiltered(members, topic) ? (recheck?.matching ?? 0) : pullOffset - offset;
   return delivered - unfinished >= Math.max(OVERTAKEN_MIN, unfinished);
@@ -176,7 +180,7 @@ export function isFiltered(members: Evidence['members'], topic: string): boolean
   return subscriptions.some((subscription) => filterOf(subscription) !== '*');
 }
 
-/** The rate of a member that has just started is still 0, so it proves nothing. */
+/** Whether the group surely fetched nothing. A new member's rate is still 0, which proves nothing. */
 function hasFetchedNothing({ brokers, gaps, members, timestamp }: Evidence): boolean {
   const isQuiet = brokers.every(
     ({ recentPops, topics }) => !recentPops && topics.every((it) => it.outPerSecond === 0),

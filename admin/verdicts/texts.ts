@@ -1,7 +1,4 @@
-/**
- * The sentences of all verdicts. Among verdicts of the same severity, the order of the rows is the
- * order in which they are shown.
- */
+/** The texts of all verdicts. Verdicts of the same severity are shown in the order of these rows. */
 import type { FindingRow } from '../findings/finding.ts';
 
 export const verdictTexts = {

@@ -1,10 +1,10 @@
-/** A verdict, and what the rules that make verdicts have in common. */
+/** The type of a verdict, and the helpers that all rules share. */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import type { Facts, Finding } from '../findings/finding.ts';
 import type { Holder, MessagePlace, Observations, ObservedQueue } from './observations.ts';
 import type { VerdictKind } from './texts.ts';
 
-/** Why a group is behind, or what else goes wrong in it. */
+/** The reason why a group is behind, or another problem of the group. */
 export interface Verdict extends Finding<VerdictKind> {
   readonly queues: readonly MessageQueue[];
   /** Client ids. */
@@ -34,12 +34,12 @@ export function sumOf<T>(all: readonly T[], valueOf: (one: T) => number): number
   return all.reduce((sum, one) => sum + valueOf(one), 0);
 }
 
-/** The longest wait comes first. */
+/** Sorts the queue with the longest wait first. */
 export function byWait(left: ObservedQueue, right: ObservedQueue): number {
   return (right.lagMs ?? 0) - (left.lagMs ?? 0);
 }
 
-/** The lag of the queues together, and the queue with the longest wait. */
+/** The total lag of the queues, and the queue with the longest wait. */
 export function lagFacts(queues: readonly ObservedQueue[]): Facts {
   const [oldest] = queues.filter(({ lag }) => lag > 0).toSorted(byWait);
   return {
@@ -56,7 +56,7 @@ export function placeOf(
   return { topic, brokerName, queueId, queueOffset };
 }
 
-/** Merges causes of one kind into one cause, with the facts of the first and the evidence of all. */
+/** Merges causes of the same kind. The result has the facts of the first and the evidence of all. */
 export function mergeCauses(causes: readonly Cause[]): Cause[] {
   return [...Map.groupBy(causes, ({ kind }) => kind).values()].flatMap((same) =>
     same.slice(0, 1).map((first) => ({

@@ -1,6 +1,6 @@
 /**
- * Earlier names of exports, kept so that programs which use them still compile and run. Deprecated
- * options and methods stand beside their replacements.
+ * Former names of exports, kept so that programs that use them still compile and run. Deprecated
+ * options and methods are declared next to their replacements.
  */
 import type { OffsetRange } from './admin/calls/messages.ts';
 import type { TopicUpdate } from './admin/calls/topics.ts';

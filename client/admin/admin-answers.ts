@@ -8,7 +8,7 @@ export interface ClusterInfo {
   readonly clusters: ReadonlyMap<string, readonly string[]>;
   /** By broker name. */
   readonly brokers: ReadonlyMap<string, BrokerRoute>;
-  /** With two sites: the groups whose routes lead to the other site. */
+  /** If the cluster has two sites: the broker groups that the other site serves. */
   readonly atOtherSite?: readonly string[];
 }
 
@@ -18,7 +18,7 @@ export interface BrokerStatus {
   readonly brokerName: string;
   readonly brokerId: number;
   readonly address: string;
-  /** The broker's description of itself, by RocketMQ's names; undefined if it does not answer. */
+  /** The broker's runtime info, with RocketMQ's key names. Undefined if the broker does not answer. */
   readonly runtimeInfo: ReadonlyMap<string, string> | undefined;
   /** Why the broker did not answer. */
   readonly error?: Error;
@@ -52,9 +52,9 @@ export interface TopicConfig {
 }
 
 export interface TopicDetails extends TopicConfig {
-  /** Set for a static topic, but only by `DirectAdmin`. */
+  /** Whether the topic is static. Only `DirectAdmin` sets this field. */
   readonly isStatic?: boolean;
-  /** For example `message.type`. */
+  /** The topic's attributes, for example `message.type`. */
   readonly attributes: ReadonlyMap<string, string>;
 }
 
@@ -70,7 +70,6 @@ export function topicDetails(config: RawTopicConfig): TopicDetails {
   return { topic: topicName, ...queues, perm, order, attributes };
 }
 
-/** Compares by topic, broker and queue id. */
 export function compareQueues<
   T extends { readonly brokerName: string; readonly topic: string; readonly queueId: number },
 >(left: T, right: T): number {

@@ -65,23 +65,23 @@ const QUEUES = 8;
 /** A topic to create or change. */
 export interface TopicRequest {
   readonly topic: string;
-  /** On every master of the cluster. */
+  /** Applies the change to every master of this cluster. */
   readonly cluster?: string;
-  /** Only on this broker, given by name or as `host:port`. */
+  /** Applies the change only to this broker, given by name or as `host:port`. */
   readonly broker?: string;
   readonly readQueues?: number;
   readonly writeQueues?: number;
-  /** 2 write, 4 read, 6 both. */
+  /** The permission: 2 is write, 4 is read, 6 is both. */
   readonly perm?: number;
   readonly order?: boolean;
   /** For example `message.type`. An undefined value removes the attribute. */
   readonly attributes?: AttributeChanges;
 }
 
-/** A consumer group to create or change. Settings and attributes that are left out stay. */
+/** A consumer group to create or change. Settings and attributes that are left out do not change. */
 export interface GroupRequest extends Partial<Omit<GroupConfig, 'groupName' | 'attributes'>> {
   readonly group: string;
-  /** On every master of the cluster; of all clusters if none is named. */
+  /** Applies the change to every master of this cluster. The default is all clusters. */
   readonly cluster?: string;
   /** For example `lite.bind.topic`. An undefined value removes the attribute. */
   readonly attributes?: AttributeChanges;
@@ -111,7 +111,7 @@ export class Admin implements AsyncDisposable {
     return clusterInfo(this.#servers.nameServer);
   }
 
-  /** Every broker process and its description of itself, sorted by cluster, name and id. */
+  /** All brokers with their runtime info, sorted by cluster, name and id. */
   async brokers(): Promise<BrokerStatus[]> {
     const { brokers } = await this.clusterInfo();
     const members = [...brokers.values()].flatMap(({ cluster, brokerName, addresses }) =>
@@ -131,7 +131,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** The description that the broker at `address` gives of itself, by RocketMQ's names. */
+  /** The runtime info of the broker at `address`, with RocketMQ's key names. */
   async runtimeInfo(address: string): Promise<Map<string, string>> {
     return new Map(await runtimeInfo(this.#servers.at(address)));
   }
@@ -157,9 +157,9 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Removes a topic and its messages from the brokers of a cluster, or of all clusters if none is
-   * named, and from the name servers. With `masters`, only the brokers at these addresses are told.
-   * Returns the addresses of the brokers.
+   * Removes a topic and its messages from the brokers and the name servers. If no cluster is named,
+   * this applies to all clusters. If `masters` is given, only the brokers at these addresses get the
+   * request. Returns the addresses of the brokers.
    */
   async deleteTopic(
     topic: string,
@@ -173,7 +173,7 @@ export class Admin implements AsyncDisposable {
     return addresses;
   }
 
-  /** Like `deleteTopic`, with one request to each broker. Needs Gantry or RocketMQ 5.5.1. */
+  /** Deletes several topics, with one request to each broker. Needs Gantry or RocketMQ 5.5.1. */
   async deleteTopics(topics: readonly string[], cluster?: string): Promise<string[]> {
     for (const topic of topics) requireTopicName(topic);
     const addresses = await this.#masters(cluster);
@@ -242,7 +242,7 @@ export class Admin implements AsyncDisposable {
     };
   }
 
-  /** How many lite topics a topic of the type LITE has, and its groups. */
+  /** The number of lite topics and the consumer groups of a parent topic (a topic of type LITE). */
   liteParent(topic: string): Promise<ByBroker<LiteParent>> {
     return this.#askMastersOf(topic, (at) => lite.parent(at, topic));
   }
@@ -252,12 +252,12 @@ export class Admin implements AsyncDisposable {
     return this.#askMastersOf(parentTopic, (at) => lite.topic(at, parentTopic, liteTopic));
   }
 
-  /** The lite topics of a client. Brokers without that client are left out. */
+  /** The lite topics that a client subscribes to. Brokers that do not know the client are left out. */
   liteClient(query: LiteClientQuery): Promise<ByBroker<LiteClientState>> {
     return this.#askMastersOf(query.parentTopic, (at) => lite.findClient(at, query));
   }
 
-  /** The lag of a group that is bound to `parentTopic`; `consumerProgress` does not include it. */
+  /** A group's lag in the lite topics of `parentTopic`. `consumerProgress` does not include it. */
   liteLag(group: string, parentTopic: string, query?: LiteLagQuery): Promise<ByBroker<LiteLag>> {
     return this.#askMastersOf(parentTopic, (at) => lite.lag(at, group, query));
   }
@@ -267,7 +267,7 @@ export class Admin implements AsyncDisposable {
     return brokerConfig(this.#servers.at(address));
   }
 
-  /** Changes settings of the broker at `address`: either all of them or none. */
+  /** Changes settings of the broker at `address`. Either all changes are made, or none. */
   async updateBrokerConfig(
     address: string,
     changes: Readonly<Record<string, string>>,
@@ -304,7 +304,7 @@ export class Admin implements AsyncDisposable {
     return this.close();
   }
 
-  /** Stops at the first failure. Returns the addresses. */
+  /** Changes one server after another, and stops at the first failure. Returns `addresses`. */
   async #inTurn(addresses: string[], change: (server: Server) => Promise<void>): Promise<string[]> {
     for (const address of addresses) await change(this.#servers.at(address));
     return addresses;
@@ -334,8 +334,7 @@ export class Admin implements AsyncDisposable {
       await this.#atOnce(addresses, (at) => deleteRoute(at, { topic, clusterName: cluster }));
     } catch (error) {
       if (!(error instanceof RemoteRefusal) || error.failure !== 'NoPermission') throw error;
-      // Name servers refuse users of tenants. So wait until the brokers take the topic out of the
-      // routes.
+      // Name servers refuse a tenant's users, so wait until the brokers remove the topic's routes.
       for (let looks = 0; await this.findRoute(topic); looks++) {
         if (looks === ROUTE_WAIT.looks) throw error;
         await sleep(this.#session.runtime.clock, ROUTE_WAIT.pauseMs);

@@ -1,6 +1,6 @@
 /**
- * Calls many processes over a limited number of connections. Among the connections without a
- * running call, the least recently used one is closed first.
+ * Calls many servers over a limited number of connections. At the limit, the idle connection that was
+ * least recently used is closed.
  */
 import {
   type ClientCredentials,
@@ -17,7 +17,7 @@ export interface DirectAdminOptions extends BodyOptions {
   readonly connectTimeoutMs: number;
   readonly callTimeoutMs: number;
   readonly connectionsMax: number;
-  /** Connects by TLS; `{}` trusts the same authorities as Node. */
+  /** Connects with TLS. `{}` trusts the same certificate authorities as Node. */
   readonly tls?: TlsOptions;
   /** The user that signs every request. */
   readonly credentials?: ClientCredentials;
@@ -31,7 +31,7 @@ export class ConnectionPool implements Link {
   readonly #connectionsMax: number;
   /** Number of running calls by address. */
   readonly #running = new Map<string, number>();
-  /** The other addresses, the least recently used first. */
+  /** The addresses without a running call, least recently used first. */
   readonly #idle = new Set<string>();
 
   constructor(
@@ -47,7 +47,6 @@ export class ConnectionPool implements Link {
     this.clock = runtime.clock;
   }
 
-  /** The addresses that have a connection. */
   get connected(): string[] {
     return this.#remoting.connected;
   }

@@ -44,13 +44,13 @@ class PoolClient implements AsyncDisposable {
     this.#limits = limits;
   }
 
-  /** The process at `address`, for a request of the tables that has no method. */
+  /** The server at `address`, for sending a request that has no method in this class. */
   at(address: string, limits: CallOptions = {}): Server {
     const { signal = this.#limits.signal, timeoutMs = this.#limits.timeoutMs } = limits;
     return new Server(this.pool, address, { signal, timeoutMs });
   }
 
-  /** The addresses that have a connection. */
+  /** The addresses to which a connection is open. */
   get connected(): string[] {
     return this.pool.connected;
   }
@@ -84,29 +84,29 @@ export class DirectAdmin extends clientWith<Calls>({
     return new DirectAdmin(new ConnectionPool(...withRuntime(given)));
   }
 
-  /** A client on the same connections, whose calls have these limits unless they give their own. */
+  /** Returns a client that shares the connections, and uses `limits` as the default for its calls. */
   within(limits: CallOptions): DirectAdmin {
     const limited = new DirectAdmin(this.pool, limits);
     limited.#questions = this.#questions;
     return limited;
   }
 
-  /** The copies of a message with this `messageId` that a topic has on the broker. */
+  /** Finds the messages with this `messageId` in a topic on one broker. */
   async findCopies(broker: NamedBroker, topic: string, id: string): Promise<ReceivedMessage[]> {
     const query = { topic, key: id, _UNIQUE_KEY_QUERY: true };
     const found = await queryMessages(this.at(broker.address), broker.brokerName, query);
     return found.filter(({ messageId }) => messageId === id);
   }
 
-  /** The newest messages with this key that a topic has on the broker. */
+  /** Finds the newest messages with this key in a topic on one broker. */
   async findByKey(broker: NamedBroker, topic: string, key: string): Promise<ReceivedMessage[]> {
     const found = await queryMessages(this.at(broker.address), broker.brokerName, { topic, key });
     return found.filter(({ keys }) => keys.includes(key));
   }
 
   /**
-   * The state that a group member reports about itself. Rejects if it does not answer. Questions to
-   * one client wait for each other, unless `isGrpc` says that its proxy answers them.
+   * The state that a group member reports about itself. Rejects if the member does not answer. Requests
+   * to one client are sent one at a time, unless `isGrpc` is set: then the client's proxy answers.
    */
   memberState(
     broker: string,
@@ -117,7 +117,7 @@ export class DirectAdmin extends clientWith<Calls>({
     return isGrpc ? call() : this.#questions.ask(clientId, `${group} ${withStacks}`, call);
   }
 
-  /** If this count grows while `memberState` waits, the client is answering earlier questions. */
+  /** If this count grows while `memberState` waits, the client is still answering earlier requests. */
   countMemberAnswers(clientId: string): number {
     return this.#questions.countAnswers(clientId);
   }
@@ -143,7 +143,7 @@ function clientWith<C extends object>(calls: C): ClientWith<C> {
   return Client as unknown as ClientWith<C>;
 }
 
-/** Without a `client`, the methods use `this`, so that they can be put on a prototype. */
+/** Turns the functions in `calls` into methods. They use `client`, or else `this` (for prototypes). */
 function methodsOf<C extends object>(calls: C, client?: PoolClient): Methods<C> {
   const all = Object.entries(calls as Record<string, (...args: unknown[]) => unknown>);
   const methods = all.map(([name, call]) => {
@@ -155,7 +155,7 @@ function methodsOf<C extends object>(calls: C, client?: PoolClient): Methods<C> 
   return Object.fromEntries(methods) as Methods<C>;
 }
 
-/** Settings may have any keys, but their values are texts. */
+/** Checks the types, because the last object may be settings, which have any keys but only strings. */
 function limitsIn(args: readonly unknown[]): CallOptions {
   const { signal, timeoutMs }: CallOptions = args.findLast((one) => typeof one === 'object') ?? {};
   return {

@@ -1,16 +1,16 @@
-/** What a forced election gives up. Pure. */
+/** Computes which data a forced election loses. */
 import type { ForcedElection } from '../../protocol/bodies/mod.ts';
 
 export interface ElectionLoss {
-  /** Confirmed bytes that the next master lacks, as far as the controllers have heard. */
+  /** Number of confirmed bytes that the new master lacks, as far as the controllers know. */
   readonly lostBytes: number;
-  /** Brokers that had every confirmed record and are down. They may have confirmed more. */
+  /** Ids of stopped brokers that had every confirmed record. They may have confirmed more records. */
   readonly unknown: readonly number[];
 }
 
 export function lossOfElection({ brokerId, replicas }: ForcedElection): ElectionLoss {
   const next = replicas.find((replica) => replica.brokerId === brokerId);
-  // Beyond its confirm offset, the log of an earlier epoch may differ from the group's log.
+  // A log from an older epoch is trusted only up to its confirm offset, because the rest may differ.
   const isOlder = replicas.some(({ epoch = -1 }) => epoch > (next?.epoch ?? -1));
   const end = (isOlder ? next?.confirmOffset : next?.maxOffset) ?? 0;
   const confirmed = Math.max(0, ...replicas.map(({ confirmOffset = 0 }) => confirmOffset));

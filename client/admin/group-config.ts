@@ -1,4 +1,4 @@
-/** The settings of a consumer group, as brokers report them and as they take them. Pure. */
+/** Converts the settings of a consumer group between the forms that brokers report and accept. */
 import {
   GROUP_ATTRIBUTES,
   groupAttribute,
@@ -15,7 +15,7 @@ export function newGroupConfig(group: string): GroupConfig {
   return { ...subscriptionGroupConfig.fallback(), groupName: group };
 }
 
-/** RocketMQ takes attributes only as changes: `+name` sets one, `-name` removes one. */
+/** Converts a group for a request. RocketMQ accepts attributes only as `+name` or `-name` changes. */
 export function groupRequest(group: GroupConfig): GroupConfig {
   const signed = [...group.attributes]
     .filter(([name]) => !group.attributes.has(`-${name}`) && !group.attributes.has(`+${name}`))
@@ -23,18 +23,18 @@ export function groupRequest(group: GroupConfig): GroupConfig {
   return { ...group, attributes: new Map(signed) };
 }
 
-/** The group with `changes`, for `putGroups`. Its other attributes stay. */
+/** Applies `changes` to the group's attributes, for `putGroups`. Other attributes are kept. */
 export function withAttributes(group: GroupConfig, changes: AttributeChanges = {}): GroupConfig {
   const attributes = new Map(group.attributes);
   for (const [name, value] of Object.entries(changes)) {
     if (value !== undefined) attributes.set(name, value);
-    // A broker refuses to remove an attribute that a new group does not have.
+    // Removes only existing attributes: a broker refuses to remove one that a new group lacks.
     else if (attributes.delete(name)) attributes.set(`-${name}`, '');
   }
   return { ...group, attributes };
 }
 
-/** The effective value of a group attribute that is set to `value`, or is not set. */
+/** The effective value of a group attribute, given its stored value (undefined if it is not set). */
 export function findGroupAttribute(name: string, value: string | undefined) {
   if (!Object.hasOwn(GROUP_ATTRIBUTES, name)) return value;
   const attributes = new Map(value === undefined ? [] : [[name, value]]);

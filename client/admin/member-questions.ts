@@ -1,12 +1,13 @@
 /**
- * Asks each client one question at a time. A Java client answers on the threads that also receive its
- * own answers, one for each core, and may call its broker meanwhile: as many questions as it has cores
- * stop it for seconds. A Java broker in turn spends one of its 16 admin threads on each open question.
+ * Sends each client only one request at a time. A Java client answers on the threads that also receive
+ * its own responses (one per core), and may call its broker while it answers. So as many concurrent
+ * requests as the client has cores block it for seconds. A Java broker also uses one of its 16 admin
+ * threads for each open request.
  *
- * Bound: an equal question that is still open is not asked again, but shares its answer.
+ * Bound: if the same request is already open, it is not sent again, and both callers share the answer.
  */
 export class MemberQuestions<Answer> {
-  /** Only the clients that have an open question. */
+  /** Contains only the clients that have an open request. */
   readonly #clients = new Map<string, AskedClient<Answer>>();
 
   ask(clientId: string, question: string, call: () => Promise<Answer>): Promise<Answer> {
@@ -32,14 +33,14 @@ export class MemberQuestions<Answer> {
     return answer;
   }
 
-  /** The answers since the client last had no open question. */
+  /** Number of answers from the client since the last time that it had no open request. */
   countAnswers(clientId: string): number {
     return this.#clients.get(clientId)?.answers ?? 0;
   }
 }
 
 interface AskedClient<Answer> {
-  /** In the order in which they are asked. */
+  /** The open requests, in the order in which they are sent. */
   readonly open: Map<string, Promise<Answer>>;
   answers: number;
 }

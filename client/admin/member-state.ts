@@ -8,16 +8,16 @@ export interface Member {
   readonly clientId: string;
 }
 
-/** A queue that is assigned to a member. Times are 0 for never. */
+/** A queue that is assigned to a member. A time of 0 means "never". */
 export interface AssignedQueue extends MessageQueue {
   /** Messages that the member has fetched and not finished. */
   readonly unfinished: number;
   readonly lastConsumeTimestamp: number;
-  /** Messages that an ordered handler has now. They are not counted in `unfinished`. */
+  /** Number of messages that an ordered handler is processing. `unfinished` does not include them. */
   readonly inOrderedHandler: number;
-  /** The first message that the member has not finished; negative if it does not know yet. */
+  /** Offset of the first unfinished message. Negative if the member does not know it yet. */
   readonly firstOffset: number;
-  /** Whether the member is giving the queue up. */
+  /** Whether the member is releasing the queue. */
   readonly isDropped: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface TopicConsumeStats {
   readonly topic: string;
   readonly consumedPerSecond: number;
   readonly failedPerSecond: number;
-  /** Failures of the last hour. */
+  /** Number of failures in the last hour. */
   readonly failed: number;
   /** The average time that the member's handler takes for a message. */
   readonly handlerMs: number;
@@ -35,14 +35,14 @@ export interface TopicConsumeStats {
 export interface MemberState {
   readonly startTimestamp: number;
   readonly queues: readonly AssignedQueue[];
-  /** Empty if the member does not count its work. */
+  /** Empty if the member keeps no statistics. */
   readonly work: readonly TopicConsumeStats[];
   /** The stacks of the member's threads, if they were requested and available. */
   readonly stacks: string | undefined;
   readonly subscriptions: readonly GroupSubscription[];
-  /** For gRPC clients the proxy answers, without queues, work and start time. */
+  /** For a gRPC client, the proxy answers. Its answer has no queues, statistics or start time. */
   readonly protocol: 'remoting' | 'grpc';
-  /** `push` and `pull` members are assigned queues; `pop` members share them. */
+  /** `push` and `pull` members own their queues. `pop` members share all queues. */
   readonly mode: 'push' | 'pull' | 'pop';
   readonly isOrdered: boolean;
 }

@@ -1,7 +1,7 @@
 /**
- * Finds single stored messages by the broker's id, by the producer's id, by key or by tag. The answers of
- * brokers are checked again here: brokers look keys up by hash, and an id contains a log offset but
- * does not prove which broker's log is meant.
+ * Finds stored messages by offset id, message id, key or tag. The answers of brokers are checked again
+ * here, for two reasons: brokers look keys up by hash, and an offset id does not prove which broker's
+ * log it refers to.
  */
 import {
   decodeLastKey,
@@ -29,7 +29,7 @@ const MESSAGES_MAX = 32;
 export interface KeyQuery {
   readonly topic: string;
   readonly key: string;
-  /** Limit for each broker; the newest messages come first. */
+  /** Maximum number of messages from each broker. The newest messages come first. */
   readonly messagesMax?: number | undefined;
   /** The range of store times; any time if absent. */
   readonly fromTimestamp?: number | undefined;
@@ -37,23 +37,23 @@ export interface KeyQuery {
 }
 
 export interface PageQuery extends KeyQuery {
-  /** What `key` is: one of the keys of a message (the default), or its tag. */
+  /** Whether `key` is a message key (the default) or a tag. */
   readonly by?: 'key' | 'tag' | undefined;
-  /** The `next` of the page before. */
+  /** The value of `next` from the previous page. */
   readonly after?: SearchPosition | undefined;
 }
 
-/** Where the older messages begin, for each broker group that may have some. Can be sent as JSON. */
+/** Where a search continues, for each broker group that may have older messages. It is plain JSON. */
 export type SearchPosition = Readonly<Record<string, string>>;
 
 export interface MessagePage {
-  /** The newest first. Each broker group adds up to `messagesMax`. */
+  /** Newest first. Each broker group contributes up to `messagesMax` messages. */
   readonly messages: ReceivedMessage[];
   /** Undefined if there are no older messages. The last page may be empty. */
   readonly next: SearchPosition | undefined;
 }
 
-/** The fields of a request that say which index to search, and from where. */
+/** The request fields that select the index and the position at which the search starts. */
 interface SearchFields {
   readonly _UNIQUE_KEY_QUERY?: boolean;
   readonly indexType?: string;
@@ -63,7 +63,7 @@ interface SearchFields {
 interface ListedBroker {
   readonly brokerName: string;
   readonly address: string;
-  /** The master, or the replica with the lowest id if the group has no master. */
+  /** True for the master, or for the replica with the lowest id if the group has no master. */
   readonly isFirst: boolean;
 }
 
@@ -89,10 +89,10 @@ export class MessageSearch implements AsyncDisposable {
   }
 
   /**
-   * The message with this `offsetMessageId`. The id contains the address at which the message was
-   * stored. If the broker has moved or is known by a name, that address may be unused or belong to
-   * another broker. So the broker that has the address now is asked first, then all others, and the
-   * message in the answer must have the id.
+   * Finds the message with this `offsetMessageId`. The id contains the address of the broker that
+   * stored the message. If that broker has moved or is known by a host name, the address may be unused
+   * or belong to another broker. So the broker at that address is asked first, then all others. A
+   * message is returned only if it has the id.
    */
   async findByOffsetId(id: string): Promise<ReceivedMessage | undefined> {
     const { storeHost, logOffset } = parseOffsetMessageId(id);
@@ -122,7 +122,7 @@ export class MessageSearch implements AsyncDisposable {
     return found.filter(({ keys }) => keys.includes(query.key));
   }
 
-  /** Goes through all messages with a key or a tag, from the newest to the oldest. */
+  /** Returns one page of the messages with a key or a tag, from the newest to the oldest. */
   async findPage(query: PageQuery): Promise<MessagePage> {
     const { after, by = 'key', key, topic } = query;
     const indexType = INDEX_TYPE[by];
@@ -132,7 +132,7 @@ export class MessageSearch implements AsyncDisposable {
         ? { indexType, lastKey: lastKeys.get(name) }
         : undefined,
     );
-    // A broker that cannot page answers with the first page again.
+    // Drops repeated messages: a broker that does not support paging returns the first page again.
     const isNew = ({ brokerName, logOffset }: ReceivedMessage): boolean => {
       const lastKey = lastKeys.get(brokerName);
       return lastKey === undefined || logOffset < decodeLastKey(lastKey).logOffset;
@@ -159,7 +159,7 @@ export class MessageSearch implements AsyncDisposable {
     return this.close();
   }
 
-  /** `fieldsFor` returns undefined to leave a broker group out. */
+  /** A broker group is skipped if `fieldsFor` returns undefined for it. */
   async #query(
     query: KeyQuery,
     fieldsFor: (brokerName: string) => SearchFields | undefined,
@@ -193,7 +193,7 @@ export class MessageSearch implements AsyncDisposable {
     return undefined;
   }
 
-  /** The broker's message at the offset, if its id is the one we look for. */
+  /** Reads the message at the log offset, and returns it only if it has the wanted id. */
   async #view(
     { address, brokerName }: ListedBroker,
     { id, logOffset }: SearchTarget,
@@ -219,7 +219,7 @@ export class MessageSearch implements AsyncDisposable {
   }
 }
 
-/** What the index of one broker has for a key. The caller checks that each message has the key. */
+/** Looks a key up in one broker's index. The caller must check that each message has the key. */
 export async function queryMessages(
   broker: Server,
   brokerName: string,
@@ -237,11 +237,11 @@ export async function queryMessages(
     lastKey,
   });
   const found = body ? inspectMessages(body, brokerName, broker.link.bodies) : [];
-  // The index has only a hash of topic and key.
+  // Checks the topic, because the index stores only a hash of topic and key.
   return found.filter((message) => message.topic === topic);
 }
 
-/** If no message begins at the offset, a broker may answer with any bytes. */
+/** Tolerates invalid data: if no message begins at the offset, a broker may return any bytes. */
 function decodeAny(
   body: Buffer,
   brokerName: string,

@@ -1,4 +1,4 @@
-/** Distinguishes the topics and groups of users from the internal ones of brokers. Pure. */
+/** Distinguishes users' topics and groups from the internal ones of brokers. */
 import { isDerivedTopic, isRetryTopic, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 
 export type TopicKind = 'user' | 'retry' | 'deadLetter' | 'system';
@@ -10,7 +10,6 @@ export function topicKind(topic: string, own: readonly string[]): TopicKind {
   return isSystemTopic(topic) || own.includes(topic) ? 'system' : 'user';
 }
 
-/** Whether a group is an internal group of its broker. */
 export function isOwnGroup(group: string): boolean {
   return isSystemGroup(group);
 }

@@ -1,6 +1,6 @@
 /**
- * The one way in which admin code asks a server. The name of a request selects its row in
- * `protocol/requests`, which gives the types and codecs of both headers and both bodies.
+ * All admin code sends its requests through this class. The name of a request selects its row in
+ * `protocol/requests`, which defines the types and codecs of the headers and bodies.
  */
 import {
   brokerRequests,
@@ -22,14 +22,14 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { BodyOptions } from '../messages/message.ts';
 import type { Session } from '../session/session.ts';
 
-/** A request that several kinds of servers answer has the row of the last table. */
+/** If several kinds of servers answer a request, the row from the last table applies. */
 type Rows = Omit<typeof brokerRequests, keyof typeof controllerRequests> &
   Omit<typeof nameServerRequests, keyof typeof controllerRequests> &
   typeof controllerRequests;
 const ROWS: Rows = { ...brokerRequests, ...nameServerRequests, ...controllerRequests };
 
 type Name = keyof Rows;
-/** The arguments after the name: the text that completes "Cannot …", the header, and any body. */
+/** The arguments after the request name. `what` completes the error message "Cannot …". */
 type Request<N extends Name> = Rows[N] extends { requestBody: { encode(value: infer B): Buffer } }
   ? [what: string, header: RequestHeader<Rows, N>, body: B]
   : [what: string, header: RequestHeader<Rows, N>];
@@ -42,7 +42,7 @@ interface Answer<N extends Name> extends Reply<ResponseHeader<Rows, N>> {
   readonly read: () => Body<N>;
 }
 
-/** How servers are reached, and what all calls to them share. */
+/** The connection to the servers, and the options that all calls share. */
 export interface Link extends BodyOptions {
   readonly clock: Clock;
   readonly request: <Q, A>(
@@ -55,7 +55,7 @@ export interface Link extends BodyOptions {
 export class Server {
   readonly link: Link;
   readonly address: string;
-  /** The limits apply to each single request. */
+  /** The limits apply to each request separately. */
   readonly limits: CallOptions;
 
   constructor(link: Link, address: string, limits: CallOptions = {}) {
@@ -64,7 +64,7 @@ export class Server {
     this.limits = limits;
   }
 
-  /** The whole answer. Rejects with a `RemoteRefusal` unless it is a success. */
+  /** Sends a request and returns the whole answer. Rejects with a `RemoteRefusal` unless it succeeds. */
   async send<N extends Name>(name: N, ...[what, header, value]: Request<N>): Promise<Answer<N>> {
     const row: RequestRow = ROWS[name];
     const { signal, timeoutMs = row.timeoutMs } = this.limits;
@@ -75,7 +75,7 @@ export class Server {
     return { ...reply, read } as Answer<N>;
   }
 
-  /** The decoded body of the answer. */
+  /** Like `send`, but returns only the decoded body. */
   async ask<N extends Name>(name: N, ...request: Request<N>): Promise<Body<N>> {
     return (await this.send(name, ...request)).read();
   }

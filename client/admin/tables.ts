@@ -1,6 +1,6 @@
 /**
- * Reads the tables of a server, which may not fit one frame. Large bodies are decoded in parts, with
- * a pause after each, so that the process stays responsive.
+ * Reads the tables of a server, which may be too large for one frame. Large bodies are decoded in
+ * parts, with a pause after each part, so that the process stays responsive.
  */
 import {
   consumerOffsetTable,
@@ -12,25 +12,25 @@ import {
 import { endOfTurn } from '../../runtime/mod.ts';
 import type { Server } from './server.ts';
 
-/** About 4 MiB. */
+/** A page of this size has about 4 MiB. */
 const ENTRIES_PER_PAGE = 10_000;
-/** An entry has the offsets of all queues of a topic. */
+/** Lower, because one entry contains the offsets of all queues of a topic. */
 const OFFSETS_PER_PAGE = 2000;
-/** At most 13 MiB. */
+/** A page of this size has at most 13 MiB. */
 const NAMES_PER_PAGE = 50_000;
-/** Pages overlap by this share, so that no entry is skipped if other entries are deleted meanwhile. */
+/** Pages overlap by this fraction, so that concurrent deletions cannot cause skipped entries. */
 const OVERLAP = 1 / 10;
 
 interface PageRequest {
   readonly first: number;
   readonly count: number;
-  /** RocketMQ answers with the first page unless the request has the version of its table. */
+  /** RocketMQ returns the first page again unless the request has the current version of the table. */
   readonly dataVersion: string;
 }
 
 interface Page<V> {
   readonly entries: ReadonlyMap<string, V>;
-  /** The size of the whole table. Undefined if the server has no pages and sends everything. */
+  /** Number of entries in the whole table. Undefined if the server does not support paging. */
   readonly total: number | undefined;
   readonly dataVersion?: DataVersion;
 }
@@ -52,7 +52,7 @@ export async function readTopics(broker: Server) {
   return { configs, staticTopics };
 }
 
-/** The settings of all groups, and the topics that are forbidden to them, by name. */
+/** The settings of all groups, and the topics that each group may not read, by group name. */
 export async function readGroups(broker: Server, what = 'list the groups of a broker') {
   const forbiddenTable = new Map<string, ReadonlyMap<string, number>>();
   const configs = await readPages(ENTRIES_PER_PAGE, async ({ first, count, dataVersion }) => {
@@ -66,7 +66,7 @@ export async function readGroups(broker: Server, what = 'list the groups of a br
   return { subscriptionGroupTable: configs, forbiddenTable };
 }
 
-/** By `topic@group` and queue. */
+/** Reads all consumer offsets, by `topic@group` and queue id. */
 export function readOffsets(broker: Server): Promise<Map<string, ReadonlyMap<number, number>>> {
   const what = 'read the offsets of a broker';
   return readPages(OFFSETS_PER_PAGE, async ({ first, count }) => {

@@ -5,7 +5,7 @@ import type { Inbox, LoopOptions } from './inbox.ts';
 import type { Member } from './member.ts';
 import { sendReply } from './reply.ts';
 
-/** What all consumers have. Each is also an async iterable: `for await (const message of consumer)`. */
+/** The base of all consumers. Each is an async iterable: `for await (const message of consumer)`. */
 export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   readonly #member: Member;
   #closing: Promise<void> | undefined;
@@ -14,25 +14,26 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
     this.#member = member;
   }
 
-  /** How brokers and tools name this client. */
+  /** The id by which brokers and tools know this client. */
   get clientId(): string {
     return this.#member.session.clientId;
   }
 
   /**
-   * The messages, for a consumer without `onMessage`. A message is done when the loop asks for the
-   * next one. If the loop is left, its current message is not done. The loop ends at `close`.
+   * Iterates over the messages, for a consumer without `onMessage`. A message is done when the loop
+   * asks for the next one. If you leave the loop, its current message is not done. The loop ends when
+   * the consumer is closed.
    */
   messages(options: LoopOptions = {}): AsyncGenerator<ReceivedMessage, void> {
     return this.#requireInbox().messages(options);
   }
 
-  /** In a loop: the message is done now. Call it before `break`. */
+  /** Marks a message from a `for await` loop as done. Call it before `break`. */
   ack(message: ReceivedMessage): void {
     this.#requireInbox().finish(message);
   }
 
-  /** In a loop: the message has failed, as if `onMessage` had thrown `error`. */
+  /** Marks a message from a `for await` loop as failed, as if `onMessage` had thrown `error`. */
   retry(message: ReceivedMessage, error?: unknown): void {
     const reason =
       error instanceof Error ? error : new Error('The loop wants a retry', { cause: error });
@@ -47,7 +48,7 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
     return sendReply(this.#member, request, reply);
   }
 
-  /** Takes no more messages, waits for running handlers, saves the progress and leaves the group. */
+  /** Stops taking messages, waits for running handlers, saves the progress and leaves the group. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -61,7 +62,7 @@ export abstract class BaseConsumer implements AsyncDisposable, AsyncIterable<Rec
     return this.close();
   }
 
-  /** Resolves when no message is held any more. */
+  /** Stops consuming. Resolves when the consumer holds no more messages. */
   protected abstract stop(): Promise<void>;
 
   async #close(): Promise<void> {

@@ -1,9 +1,9 @@
 /**
- * Consumes topics as a member of a group: the queues are shared among the members (`rebalance.ts`),
- * each message is passed to the application, and the group's offsets are committed at its brokers.
+ * Consumes topics as a member of a group. The queues are divided among the members (`rebalance.ts`),
+ * each message is passed to the application, and the group's offsets are committed at the brokers.
  *
- * At least once: a message whose handler failed is handed back to its broker and delivered again
- * later. Messages that were being handled when a member died are delivered to another member.
+ * Delivery is at least once. If a handler fails, the message is sent back to its broker and delivered
+ * again later. If a member dies, its unfinished messages are delivered to another member.
  */
 import { type Command, clientRequests, Failure } from '../../protocol/mod.ts';
 import type { Runtime, Timer } from '../../runtime/mod.ts';
@@ -24,28 +24,29 @@ const REBALANCE_MS = 20_000;
 const COMMIT_MS = 5000;
 
 export interface ConsumerStartOptions extends MemberOptions {
-  /** Filter by topic: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
+  /** The topics to consume, each with a filter: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
   readonly subscriptions: Readonly<Record<string, Filter>>;
   /** @deprecated Use `onError`. */
   readonly onTrouble?: (error: Error) => void;
   /** Where a group begins in a queue that it has never consumed; `last` if absent. */
   readonly startFrom?: StartFrom;
   /**
-   * Whether the messages of a queue come one after another. The member then locks its queues, and
-   * retries a failed message in place.
+   * Whether the messages of a queue are handled one at a time, in order. The member then locks its
+   * queues, and retries a failed message before it moves on.
    */
   readonly ordered?: boolean;
   /**
-   * `shared`, if absent: the queues are divided among the members. `all` is broadcasting: this member
-   * consumes every queue, retries a failed message until it is done, and keeps its own `offsets`.
+   * With `shared` (the default), the queues are divided among the members. `all` is broadcasting: this
+   * member consumes every queue, retries a failed message until it succeeds, and keeps its own
+   * `offsets`.
    */
   readonly assignment?: 'shared' | 'all';
   /**
-   * With `assignment: 'all'`: where this member keeps its offsets. If absent they are in memory, and
-   * a new member begins at `startFrom`.
+   * Where this member stores its offsets if `assignment` is `all`. By default they are kept in memory,
+   * so a restarted member begins at `startFrom`.
    */
   readonly offsets?: OffsetStore;
-  /** Number of messages to ask for in one pull. If absent 32, and 256 while handlers are fast. */
+  /** Number of messages to ask for in one pull. The default is 32, or 256 while handlers are fast. */
   readonly batchMessages?: number;
 }
 
@@ -59,10 +60,10 @@ export class Consumer extends BaseConsumer {
   readonly #member: Member;
   readonly #options: ConsumerStartOptions;
   readonly #startPlace: StartPlace;
-  /** Handlers wait for this, because they often use the consumer that `start` has yet to return. */
+  /** Handlers wait for this promise, because they often use the consumer that `start` returns. */
   readonly #started = Promise.withResolvers<void>();
   readonly #rebalancer: Rebalancer;
-  /** The default store is a map with one entry for each queue. */
+  /** The offsets of a broadcasting member. The default store is a map with one entry per queue. */
   readonly #ownOffsets: OffsetStore | undefined;
   readonly #end = new AbortController();
   readonly #timers: readonly Timer[];
@@ -103,8 +104,9 @@ export class Consumer extends BaseConsumer {
   }
 
   /**
-   * Resolves after the first assignment of queues, and before the first message. Queues whose brokers could not be reached are
-   * assigned later. Throws a `Failure` if an option is wrong, or a broker refuses an SQL92 filter.
+   * Resolves after the first assignment of queues, and before the first message. Queues on unreachable
+   * brokers are assigned later. Throws a `Failure` if an option is invalid, or if a broker refuses an
+   * SQL92 filter.
    */
   static async start(options: ConsumerStartOptions): Promise<Consumer>;
   static async start(runtime: Runtime, options: ConsumerStartOptions): Promise<Consumer>;

@@ -1,6 +1,6 @@
 /**
- * Delivers the messages of one pull, together or in order. Both ways resolve when each message is
- * done, or is left because the queue is no longer held.
+ * Delivers the messages of one pull, either concurrently or in order. Both functions resolve when every
+ * message is done, or was abandoned because the member has lost the queue.
  */
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
@@ -8,13 +8,13 @@ import { type Hold, retried } from './handling.ts';
 import { LEFT } from './inbox.ts';
 import type { Member } from './member.ts';
 
-/** Time between two deliveries of a message that could not be handed back. */
+/** Time between two local deliveries of a message that could not be sent back to the broker. */
 const REDELIVER_MS = 5000;
 
 export interface Delivery {
   readonly queue: MessageQueue;
   readonly hold: Hold;
-  /** The message is consumed or handed back. */
+  /** Called when the message is consumed, or was sent back to the broker. */
   readonly onDone: (message: ReceivedMessage) => void;
 }
 
@@ -38,7 +38,7 @@ export async function deliverInOrder(
   }
 }
 
-/** Returns no promise if the handler has succeeded without one. */
+/** Returns no promise if the handler has succeeded synchronously. */
 function deliver(
   member: Member,
   message: ReceivedMessage,
@@ -62,7 +62,7 @@ function deliver(
   );
 }
 
-/** Hands a failed message back. While that is not possible, the handler gets the message again. */
+/** Sends a failed message back to the broker. While that fails, the handler gets the message again. */
 async function redeliver(
   member: Member,
   failed: ReceivedMessage,

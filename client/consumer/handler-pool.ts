@@ -1,11 +1,11 @@
 /**
- * Runs the handlers of a consumer: in the order in which their messages arrived, and at most
- * `concurrency` at the same time. If a handler returns no promise, the pool creates none.
+ * Runs the handlers of a consumer in the order in which their messages arrived, at most `concurrency`
+ * at a time. For a synchronous handler, the pool creates no promise.
  *
- * Bound: one pull for each queue.
+ * Bound: the messages of one pull per queue.
  */
 
-/** Returns undefined if the message is finished already. */
+/** Returns undefined if the message was finished synchronously. */
 type Handle<T> = (message: T) => Promise<void> | undefined;
 
 /** The messages of one pull. */
@@ -20,7 +20,7 @@ interface Job<T> {
 }
 
 export class HandlerPool<T> {
-  /** The jobs that have messages which have not started. */
+  /** The jobs that still have messages to start. */
   readonly #jobs: Job<T>[] = [];
   #free: number;
 

@@ -1,4 +1,4 @@
-/** Gives messages to the application: to its handler, or else to its loops (`inbox.ts`). */
+/** Passes messages to the application's handler or, if it has none, to its loops (`inbox.ts`). */
 import { AssertionError, type Runtime, sleep } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import type { Tracing } from '../messages/tracing.ts';
@@ -8,13 +8,13 @@ import type { MemberOptions, MessageHandler } from './member-options.ts';
 
 const IN_PLACE_MS = 1000;
 
-/** `left`: the consumer has to give the message up, which does not count as a retry. */
+/** `left` means that the consumer had to give the message up. That does not count as a retry. */
 export type Outcome = 'done' | 'failed' | 'left';
 
-/** The right to consume messages, which can end. */
+/** The right to consume a queue or some messages. The consumer can lose this right. */
 export interface Hold {
   readonly signal: AbortSignal;
-  /** May be false before the signal is aborted, for example after a pause of the process. */
+  /** May become false before the signal is aborted, for example after the process was paused. */
   readonly isHeld: boolean;
 }
 
@@ -26,7 +26,7 @@ export class Handling {
   readonly inbox: Inbox | undefined;
   /** Calls the application directly, without waiting for room in the pool. */
   readonly call: MessageHandler;
-  /** Called when a loop, or the handler in an `attempt`, gets a message. */
+  /** Called when a message is passed to a loop, or to the handler by `attempt`. */
   onGiven: ((message: ReceivedMessage) => void) | undefined;
   readonly #runtime: Runtime;
   readonly #inPlaceMs: number;
@@ -67,8 +67,8 @@ export class Handling {
   }
 
   /**
-   * For ordered messages: tries until the message is done or `bury` has made it a dead letter.
-   * Returns false if the hold has ended first.
+   * Retries an ordered message until it succeeds or `bury` has made it a dead letter. Returns false if
+   * the consumer loses its `hold` first.
    */
   async attemptInPlace(
     first: ReceivedMessage,

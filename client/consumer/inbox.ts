@@ -2,17 +2,17 @@
  * Passes messages to the application's `for await` loops. To the consumer it looks like a handler:
  * `offer` resolves when a loop has finished the message, and rejects if the loop wants a retry.
  *
- * An iterator cannot tell `break` from an exception. So a loop that is left never finishes its
- * current message: the next loop gets it.
+ * An iterator cannot tell `break` from an exception. So if a loop exits early, its current message is
+ * not finished, and the next loop gets it.
  *
- * Bound: the handlers that the consumer runs at the same time.
+ * Bound: the number of handlers that the consumer runs at the same time.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import type { OpenSpan } from '../messages/tracing.ts';
 import { abortable } from '../session/abortable.ts';
 
-/** How long a loop may keep a message that the consumer has to give up. The loop may be in `close`. */
+/** How long a loop may keep a message that must be given up. The loop may be waiting for `close`. */
 const GRACE_MS = 10_000;
 
 /** The error of `offer` if the signal is aborted before a loop has finished the message. */
@@ -22,8 +22,8 @@ export interface LoopOptions {
   /** Ends the loop, which then throws the signal's reason. The consumer stays open. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Whether a message is done when the loop asks for the next one; true if absent. With false, call
-   * `ack` or `retry` for each message. Up to `concurrency` messages are then open at a time.
+   * If true (the default), a message is done when the loop asks for the next one. If false, call `ack`
+   * or `retry` for each message. Up to `concurrency` messages can then be unfinished at a time.
    */
   readonly autoAck?: boolean;
 }
@@ -40,11 +40,11 @@ export class Inbox {
   readonly #clock: Clock;
   readonly #onTake: ((message: ReceivedMessage) => OpenSpan | undefined) | undefined;
   #waiting: Entry[] = [];
-  /** The messages that loops have. */
+  /** The messages that loops are processing. */
   readonly #open = new Map<ReceivedMessage, Entry>();
-  /** Wakes the loops that wait for a message. */
+  /** Callbacks that wake the loops that wait for a message. */
   readonly #wakers = new Set<() => void>();
-  /** Many messages share a signal, which gets one listener. */
+  /** The signals that already have a listener. Many messages share one signal. */
   readonly #watched = new WeakSet<AbortSignal>();
   #isClosed = false;
 
@@ -86,14 +86,14 @@ export class Inbox {
     }
   }
 
-  /** With an error, the message has failed. Does nothing if no loop has the message. */
+  /** Finishes a message; as failed if `error` is given. Does nothing if no loop has the message. */
   finish(message: ReceivedMessage, error?: Error): void {
     const entry = this.#take(message, error);
     if (error === undefined) entry?.end.resolve();
     else entry?.end.reject(error);
   }
 
-  /** Ends the loops. The owners of the messages abort their signals. */
+  /** Ends the loops. Pending offers end separately, when their callers abort their signals. */
   close(): void {
     this.#isClosed = true;
     this.#wake();

@@ -12,9 +12,9 @@ import { type PopCall, Popping, type PoppingOptions, requirePoppingOptions } fro
 import { EMPTY_POPS } from './pull-limits.ts';
 
 export interface LiteConsumerOptions extends PoppingOptions {
-  /** The parent topic. The group must have it as its attribute `lite.bind.topic`. */
+  /** The parent topic. The group's attribute `lite.bind.topic` must name this topic. */
   readonly topic: string;
-  /** The lite topics to begin with. */
+  /** The lite topics to subscribe to at the start. */
   readonly liteTopics?: readonly string[];
   /** Called when another member of an exclusive group has taken a lite topic. Must not throw. */
   readonly onEvicted?: (liteTopic: string) => void;
@@ -44,7 +44,7 @@ export class LiteConsumer extends BaseConsumer {
     this.#popping = new Popping(member, options, { isOrdered: true, pop });
   }
 
-  /** Resolves when `liteTopics` are subscribed. Rejects like `subscribe`, or if an option is wrong. */
+  /** Resolves once it has subscribed to `liteTopics`. Rejects like `subscribe`, or for a bad option. */
   static async start(options: LiteConsumerOptions): Promise<LiteConsumer>;
   static async start(runtime: Runtime, options: LiteConsumerOptions): Promise<LiteConsumer>;
   static async start(...given: StartArguments<LiteConsumerOptions>): Promise<LiteConsumer> {
@@ -63,20 +63,21 @@ export class LiteConsumer extends BaseConsumer {
   }
 
   /**
-   * Rejects if the name is wrong or a broker refuses. `startFrom` moves the offset of the whole group,
-   * and needs the masters of all broker groups. Without it, the group goes on where it was.
+   * Subscribes to a lite topic. Rejects if the name is invalid or a broker refuses. By default, the
+   * group continues at its offset. `startFrom` moves the offset of the whole group, and requires that
+   * every broker group has a master.
    */
   subscribe(liteTopic: string, options: { readonly startFrom?: LiteStart } = {}): Promise<void> {
     return this.#subscription.add([liteTopic], options.startFrom);
   }
 
-  /** Messages that have arrived but have not started are given back. */
+  /** Unsubscribes. Messages that were received but not handled yet are returned to the broker. */
   async unsubscribe(liteTopic: string): Promise<void> {
     await this.#subscription.remove(liteTopic);
     this.#popping.interrupt(liteTopic, 'The lite topic is unsubscribed');
   }
 
-  /** Hides a message for `invisibleMs` from now. Rejects if it is done, or its time has ended. */
+  /** Hides a message for `invisibleMs` from now. Rejects if it is done or already visible again. */
   extend(message: ReceivedMessage, invisibleMs: number): Promise<void> {
     return this.#popping.extend(message, invisibleMs);
   }

@@ -1,9 +1,9 @@
 /**
- * The lite topics that a member consumes. Brokers keep subscriptions only in memory, and end them
- * after three minutes of silence. So each broker group gets the whole list on a new connection and
- * every 30 s. Requests run one at a time, so that an older list cannot undo a change.
+ * The lite topics that a member consumes. Brokers keep subscriptions only in memory, and drop them
+ * after three minutes without contact. So the whole list is sent to each broker group on every new
+ * connection, and every 30 s. Requests run one at a time, so that an older list cannot undo a change.
  *
- * Bound: brokers limit the subscriptions.
+ * Bound: brokers limit the number of subscriptions.
  */
 import {
   type LiteSubscription as Change,
@@ -22,7 +22,7 @@ import { brokerNamesOf } from './popping.ts';
 const REPEAT_MS = 30_000;
 const POLICIES = { first: 1, last: 2 } as const;
 
-/** A place in a lite topic: its beginning, its end, a time or an offset. */
+/** A position in a lite topic: its beginning, its end, a time or an offset. */
 export type LiteStart = 'first' | 'last' | Date | number;
 
 type Order = Pick<Change, 'action' | 'liteTopicSet' | 'offsetOption'>;
@@ -96,7 +96,9 @@ export class LiteSubscription {
     return { action: 'COMPLETE_ADD', liteTopicSet: [...this.liteTopics] };
   }
 
-  /** A broker group that cannot be reached gets the whole list later, but without `startFrom`. */
+  /**
+   * Sends a change to all broker groups. An unreachable group gets the list later, without `startFrom`.
+   */
   async #tellAll(order: Order): Promise<void> {
     const names = [...brokerNamesOf(this.#member, this.#topic)];
     const needsAll = order.offsetOption !== undefined;

@@ -13,8 +13,9 @@ export interface MemberOptions extends ClientOptions, StartOptions {
   /** The consumer group. */
   readonly group: string;
   /**
-   * Gets each message. If it throws or rejects, the message comes again. Its signal is aborted when
-   * the consumer has to give the message up. Without this option, use `for await`.
+   * Handles each message. If it throws or rejects, the message is delivered again. Its signal is
+   * aborted when the consumer has to give the message up. If you leave this option out, use `for
+   * await`.
    */
   readonly onMessage?: MessageHandler | undefined;
   /** Called when a request to a broker has failed; the consumer goes on. Must not throw. */
@@ -22,15 +23,16 @@ export interface MemberOptions extends ClientOptions, StartOptions {
   /** How often a message is redelivered before it becomes a dead letter; 16 if absent. */
   readonly retriesMax?: number;
   /**
-   * The pause before a failed message comes again. If absent, it is 1 s for ordered messages, and grows
-   * from 10 s to 2 h for others. For a `Consumer` that is not ordered, the broker always decides.
+   * The delay before a failed message is delivered again. The default is 1 s for ordered messages, and
+   * grows from 10 s to 2 h for others. An unordered `Consumer` ignores this option: the broker sets the
+   * delay.
    */
   readonly retryDelayMs?: number;
   /** Number of handlers that may run at the same time; 20 if absent. */
   readonly concurrency?: number;
 }
 
-/** Throws a `Failure` if the option is given and is no number from `min` to `max`. */
+/** Throws a `Failure` if the option is set and is not a number from `min` to `max`. */
 export function requireRange(name: string, value: unknown, min: number, max = Infinity): void {
   if (value === undefined || (Number(value) >= min && Number(value) <= max)) return;
   const range = max === Infinity ? `from ${min} on` : `from ${min} to ${max}`;

@@ -37,11 +37,11 @@ import {
 } from './subscription.ts';
 
 const HAND_BACK_TIMEOUT_MS = 5000;
-/** The largest number that the request can carry. */
+/** The largest retry limit that fits into the request's 32-bit field. */
 const RETRIES_MAX = 2 ** 31 - 1;
 const DELAY_LEVELS = { nack: 0, reject: -1 } as const;
 
-/** A broker group, and a topic whose route has it. */
+/** A broker group, with a topic whose route contains that group. */
 export type Place = Pick<MessageQueue, 'topic' | 'brokerName'>;
 
 /** What differs between the kinds of consumers. */
@@ -51,7 +51,7 @@ export interface MemberKind {
   readonly filters: Readonly<Record<string, Filter>>;
   readonly startFrom: StartFrom;
   readonly queues?: () => QueueState[];
-  /** Returns whether the consumer knows this request of the broker. */
+  /** Handles a request from the broker. Returns false if the consumer does not know the request. */
   readonly onNotice?: (command: Command) => boolean;
 }
 
@@ -98,7 +98,7 @@ export class Member {
   async join(): Promise<void> {
     const { group, session, subscriptions } = this;
     await Promise.allSettled(subscriptions.map(({ topic }) => session.routes.find(topic)));
-    // Checked before the heartbeat, so that a wrong filter does not disturb the other members.
+    // Filters are checked before the heartbeat, so that a bad filter does not disturb other members.
     await Promise.all(subscriptions.map((one) => requireUsableFilter(session, group, one)));
     await session.heartbeat();
   }
@@ -114,12 +114,12 @@ export class Member {
     if (error instanceof Error) this.#options.onError?.(error);
   };
 
-  /** A missing right or a wrong setting would otherwise look like a topic without messages. */
+  /** Logs lasting errors. A missing right or a bad setting would otherwise look like an empty topic. */
   readonly warnIfLasting = (error: unknown): void => {
     if (isLasting(error)) this.#warning.raise({ group: this.group, problem: error.message });
   };
 
-  /** Uses the route, because the address in a message may belong to another broker by now. */
+  /** Finds the master in the route, because the address in a message may be out of date. */
   async requireMaster({ topic, brokerName }: Place): Promise<string> {
     const route = await this.session.routes.find(topic);
     const address = route && findMaster(route, brokerName);
@@ -136,18 +136,18 @@ export class Member {
     try {
       return await this.session.ask(await this.requireMaster(place), row, request);
     } catch (error) {
-      // The master may have moved: the next try uses its current address.
+      // Refreshes the route for the next try, because the master may have moved.
       void unlessRefused(this.session.routes.refresh(place.topic));
       throw error;
     }
   }
 
-  /** Runs `run`, with a span if the application traces. */
+  /** Runs `run`, inside an OpenTelemetry span if tracing is on. */
   settle<T>(how: Settlement, message: ReceivedMessage, run: () => Promise<T>): Promise<T> {
     return this.session.tracing?.settle(how, message, this.group, run) ?? run();
   }
 
-  /** Asks the broker for a later delivery or for a dead letter; returns false if that failed. */
+  /** Sends a message back, for a retry (`nack`) or as a dead letter (`reject`). False if that fails. */
   async handBack(how: 'nack' | 'reject', message: ReceivedMessage, from: Place): Promise<boolean> {
     if (this.#kind.mode === 'all') return false;
     const header = {

@@ -1,4 +1,4 @@
-/** Consumes topics by POP: the broker shares out single messages, and no member owns a queue. */
+/** Consumes topics by POP: the broker distributes single messages, and no member owns a queue. */
 import { brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
@@ -15,15 +15,15 @@ const ALL_QUEUES = -1;
 const INIT_MODES = { first: 0, last: 1 } as const;
 
 export interface PopConsumerOptions extends PoppingOptions {
-  /** Filter by topic: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
+  /** The topics to consume, each with a filter: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
   readonly subscriptions: Readonly<Record<string, Filter>>;
   /** Where a group begins in a queue that it has never consumed; `last` if absent. */
   readonly startFrom?: 'first' | 'last';
-  /** Whether the messages of a queue come one after another. All members need the same value. */
+  /** Whether the messages of a queue are handled in order. All members must use the same value. */
   readonly ordered?: boolean;
 }
 
-/** A member of a group that owns no queues. Each message is acknowledged by itself. */
+/** A group member that owns no queues. Each message is acknowledged separately. */
 export class PopConsumer extends BaseConsumer {
   readonly #member: Member;
   readonly #options: PopConsumerOptions;
@@ -44,8 +44,8 @@ export class PopConsumer extends BaseConsumer {
   }
 
   /**
-   * Resolves when the brokers that can be reached know the member. Throws a `Failure` if an option is
-   * wrong, or a broker refuses an SQL92 filter.
+   * Resolves when all reachable brokers know the member. Throws a `Failure` if an option is invalid, or
+   * if a broker refuses an SQL92 filter.
    */
   static async start(options: PopConsumerOptions): Promise<PopConsumer>;
   static async start(runtime: Runtime, options: PopConsumerOptions): Promise<PopConsumer>;
@@ -57,7 +57,7 @@ export class PopConsumer extends BaseConsumer {
     });
   }
 
-  /** Hides a message for `invisibleMs` from now. Rejects if it is done, or its time has ended. */
+  /** Hides a message for `invisibleMs` from now. Rejects if it is done or already visible again. */
   extend(message: ReceivedMessage, invisibleMs: number): Promise<void> {
     return this.#popping.extend(message, invisibleMs);
   }

@@ -1,7 +1,7 @@
 /**
- * Consumes popped messages one after another, and tells the broker what became of each. A run has
- * one message, or all that an ordered pop has taken from one queue or lite topic. It ends early when
- * its messages may be visible again, because another member may have them then.
+ * A run consumes popped messages one after another, and reports the result of each to the broker. It
+ * has either one message, or all messages that an ordered pop took from one queue or lite topic. It
+ * ends early if its messages may have become visible again, because another member may then have them.
  */
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
@@ -13,10 +13,10 @@ import type { Member } from './member.ts';
 import type { Receipt } from './receipt.ts';
 import { type Subscription, wants } from './subscription.ts';
 
-/** The pauses before the retries, as for messages that are handed back. */
+/** The delays before the retries. They are the same as for messages that are sent back. */
 const RETRY_SECONDS = [10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600];
 const LAST_RETRY_SECONDS = 7200;
-/** The messages that a run has not consumed become visible to the group after this time. */
+/** Messages that a run did not consume become visible to the group again after this time. */
 const LEFT_MS = 100;
 const SETTLE_AGAIN_MS = 500;
 
@@ -65,7 +65,7 @@ export class PopRun implements Hold {
     await Promise.all(left.map((receipt) => unlessRefused(receipt.giveBack(LEFT_MS, true))));
   }
 
-  /** Returns whether the next message may follow. */
+  /** Returns whether the run may continue with the next message. */
   async #consume(receipt: Receipt): Promise<boolean> {
     const { isOrdered, member, retryDelayMs, subscription } = this.#parts;
     const { handling } = member;
@@ -83,7 +83,7 @@ export class PopRun implements Hold {
     return this.#settle('nack', receipt, () => receipt.giveBack(delayMs, false));
   }
 
-  /** Retries while the broker group may come back in time, since receipt handles outlive a failover. */
+  /** Sends an ack or nack, and retries until the invisible time ends: handles survive a failover. */
   async #settle(how: 'ack' | 'nack', receipt: Receipt, ask: () => Promise<void>): Promise<boolean> {
     const { member } = this.#parts;
     for (;;) {

@@ -34,11 +34,11 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
     const { properties, queueId, queueOffset: offset } = stored;
     const retry = retryFlagOf(stored.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // A retried message carries its own handle. Other messages may carry the handle of an earlier pop.
+    // Uses the handle in the properties (retries have one), unless it is from an earlier pop.
     const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle =
       brought?.popMs === pop.popMs ? brought : { ...pop, startOffset, retry, queueId, offset };
-    // Ordered messages are retried in place, so the record does not have their number of retries.
+    // An ordered message is not stored again for a retry, so its retry count comes from the header.
     const count = counts.get(`${handle.retry} qo${queueId}%${offset}`);
     return {
       message: { ...stored, topic, reconsumeTimes: count || stored.reconsumeTimes },
@@ -47,7 +47,7 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
   });
 }
 
-/** Messages and handles get the offsets in their lite topics, not the offsets in the parent. */
+/** Reads a pop from lite topics. Offsets refer to the lite topic, not to the parent topic. */
 export function readLitePopped({ brokerName }: Place, { body, header }: PopAnswer): Popped[] {
   const pop = { ...termsOf(brokerName, header), reviveQueueId: ORDERED_REVIVE_QUEUE };
   const counts = entriesOf(header.orderCountInfo);
@@ -66,7 +66,7 @@ function termsOf(brokerName: string, { popTime, invisibleTime, reviveQid }: PopA
   return { brokerName, popMs: popTime, invisibleMs: invisibleTime, reviveQueueId: reviveQid };
 }
 
-/** Reads `KEY NUMBER;KEY NUMBER`. A key may have spaces, or be absent. */
+/** Parses `KEY NUMBER;KEY NUMBER`. A key may contain spaces, or be absent. */
 function entriesOf(text = ''): [key: string, value: number][] {
   return text.split(';').map((entry) => {
     const split = entry.lastIndexOf(' ');

@@ -1,8 +1,9 @@
 /**
- * Pops from every broker group of the topics, starts a run (`pop-run.ts`) for the messages that come,
- * and keeps them invisible. Errors do not end the popping, because brokers come back.
+ * Pops from every broker group of the topics, starts a run (`pop-run.ts`) for the received messages,
+ * and keeps them invisible. Popping continues after errors, because brokers recover.
  *
- * Bound: a broker group is asked for more only while fewer than `concurrency` of its runs are open.
+ * Bound: a broker group is asked for more messages only while it has fewer than `concurrency` open
+ * runs.
  */
 import { Failure } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
@@ -28,22 +29,21 @@ const INVISIBLE_MS = 30_000;
 const INVISIBLE_MS_MIN = 1000;
 const ROUTES_MS = 5000;
 const WATCH_MS_MAX = 1000;
-/** A broker that cannot hold a pop answers at once. Empty pops are at least this far apart. */
+/** Minimum time between empty pops, because a broker that cannot hold a pop answers at once. */
 const EMPTY_MS = 100;
 
 export interface PoppingOptions extends MemberOptions {
   /** How long the broker hides a message from the group; 30,000 if absent, at least 1,000. */
   readonly invisibleMs?: number;
   /**
-   * Whether that time is renewed while the application has the message; true if absent. It is always
-   * renewed while the message waits for its turn.
+   * Whether the invisible time is renewed while the application handles the message; true if absent. It
+   * is always renewed while the message waits for a free handler.
    */
   readonly autoRenew?: boolean;
   /** Number of messages to ask for in one pop, up to 32; `concurrency` if absent. */
   readonly batchMessages?: number;
 }
 
-/** One pop. */
 export interface PopCall {
   readonly place: Place;
   readonly subscription: Subscription;
@@ -66,12 +66,12 @@ export interface PopKind {
   readonly pop: (call: PopCall) => Promise<Popped[]>;
 }
 
-/** A broker group of a topic. */
+/** One broker group from which one topic is popped. */
 interface Source {
   readonly place: Place;
   readonly subscription: Subscription;
   readonly runs: Set<PopRun>;
-  /** The newest run of each queue or lite topic, if they are ordered. */
+  /** For ordered pops: the newest run of each queue or lite topic. */
   readonly lanes: Map<string, PopRun>;
   readonly end: AbortController;
   onRoom?: () => void;
@@ -90,7 +90,7 @@ export class Popping {
   readonly #clock: Clock;
   readonly #invisibleMs: number;
   readonly #sources = new Map<string, Source>();
-  /** Keyed by the properties object of the message, which its copies for retries share. */
+  /** The key is the message's `properties` object, which copies made for retries share. */
   readonly #receipts = new WeakMap<object, Receipt>();
   #timers: readonly Timer[] = [];
   #isStopping = false;
@@ -131,7 +131,7 @@ export class Popping {
     for (const { lanes } of this.#sources.values()) lanes.get(lane)?.interrupt(reason);
   }
 
-  /** A pop cannot be cancelled. Open pops continue during the wait, and their messages are given back. */
+  /** Waits for all runs. Pending pops cannot be cancelled, so their messages are given back. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     for (let runs = this.#runs(); runs.length > 0; runs = this.#runs()) {
@@ -168,7 +168,7 @@ export class Popping {
     }
   }
 
-  /** Ends when the broker group has left the route, and its runs have ended. */
+  /** Pops in a loop, until the broker group has left the route and its runs have ended. */
   async #popFrom(source: Source): Promise<void> {
     const { place, runs } = source;
     const { handling, report, session } = this.#member;
@@ -186,7 +186,7 @@ export class Popping {
         });
         continue;
       }
-      // If an answer was lost, an ordered pop with the same id gets the same messages.
+      // Reuses the id after a lost answer, so that an ordered pop gets the same messages again.
       attemptId ??= session.runtime.random.bytes(16).toString('hex');
       const startMs = this.#clock.monotonicMs();
       try {
@@ -197,7 +197,7 @@ export class Popping {
         if (popped.length === 0 && restMs > 0) await rest(restMs);
       } catch (error) {
         if (this.#isStopping) break;
-        // A wrong group or filter would otherwise look like a topic without messages.
+        // Logs a refusal, because a wrong group or filter would otherwise look like an empty topic.
         if (error instanceof RemoteRefusal) warning.raise({ ...place, problem: error.remark });
         report(error);
         await rest(pauseMsAfter(error));
@@ -257,7 +257,7 @@ export class Popping {
     }
   }
 
-  /** Renews an invisible time when half of it has passed, and ends the runs that are too late. */
+  /** Renews an invisible time when half of it has passed, and ends runs whose time has run out. */
   #watch(): void {
     for (const run of this.#runs()) {
       if (!run.isHeld) run.interrupt('The invisible time has ended');
@@ -272,7 +272,7 @@ export class Popping {
   }
 }
 
-/** The broker groups that can be read, by the last known route. */
+/** The readable broker groups of the topic, according to the last known route. */
 export function brokerNamesOf({ session }: Member, topic: string): Set<string> {
   const route = session.routes.peek(topic);
   return new Set(route && subscribeQueues(route).map(({ brokerName }) => brokerName));

@@ -1,13 +1,13 @@
 /**
- * Tracks the offset that may be committed for a queue: every message below it is done. Messages
- * that are being handled hold the offset back, so that they are delivered again after a restart (at
- * least once).
+ * Tracks the offset that may be committed for a queue: every message below it is done. The offset does
+ * not move past a message that is being handled, so that this message is delivered again after a
+ * restart (at least once).
  */
 export class Progress {
   /** The offsets of the last pull, ascending. The offsets before index `#first` are done. */
   #offsets: readonly number[] = [];
   #first = 0;
-  /** The offsets after `#first` that are done too. */
+  /** The offsets after `#first` that were finished out of order. */
   readonly #early = new Set<number>();
   #next: number;
 
@@ -15,7 +15,6 @@ export class Progress {
     this.#next = offset;
   }
 
-  /** The offset that may be committed. */
   get offset(): number {
     return this.#offsets[this.#first] ?? this.#next;
   }
@@ -25,7 +24,7 @@ export class Progress {
     return this.#offsets.length - this.#first - this.#early.size;
   }
 
-  /** A pull from `offset` has brought these messages; the next one starts at `next`. */
+  /** Starts tracking the messages of a pull. `next` is the offset of the next pull. */
   begin(offsets: readonly number[], next: number): void {
     const isAscending = offsets.every(
       (offset, at) => at === 0 || offset > (offsets[at - 1] as number),
@@ -43,7 +42,7 @@ export class Progress {
     while (this.#early.size > 0 && this.#early.delete(this.offset)) this.#first++;
   }
 
-  /** The broker does not have the offset: the queue continues at another one. */
+  /** Jumps to `offset`. Used if the broker does not have the current offset. */
   moveTo(offset: number): void {
     this.begin([], offset);
   }

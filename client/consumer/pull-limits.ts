@@ -1,4 +1,4 @@
-/** Limits of one pull or pop, for consumers and readers alike. */
+/** Limits of one pull or pop, shared by consumers and readers. */
 import { responseCodes } from '../../protocol/mod.ts';
 import { isStandbyRefusal } from '../../remoting/mod.ts';
 
@@ -10,7 +10,7 @@ export const SUSPEND_MS = 15_000;
 export const PULL_TIMEOUT_MS = 30_000;
 /** The longest invisible time that brokers accept by default. */
 export const DAYS_3_MS = 259_200_000;
-/** The codes of a pop that has found no message. */
+/** The response codes of a pop that found no message. */
 export const EMPTY_POPS = [
   responseCodes.POLLING_TIMEOUT,
   responseCodes.POLLING_FULL,

@@ -1,11 +1,11 @@
 /**
- * Consumes one queue: pulls from the group's offset, delivers the messages, commits the progress. A
- * member that takes every queue keeps its own offsets; brokers do not know them. Runs until it
- * is stopped. Errors do not end it, because brokers come back. With a lock, it pulls and commits only
- * while it holds the lock, and reads the group's offset again each time that it gets the lock.
+ * Consumes one queue until it is stopped: pulls from the group's offset, delivers the messages and
+ * commits the progress. It continues after errors, because brokers recover. A broadcasting member keeps
+ * its own offsets, which brokers do not know. An ordered member pulls and commits only while it holds
+ * the queue lock, and reads the group's offset again each time it gets the lock.
  *
- * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while
- * there is a backlog and the handlers are fast (ADR 58).
+ * Bound: the messages of one pull. The next pull starts when they are done. Pulls are large while there
+ * is a backlog and the handlers are fast (ADR 58).
  */
 import {
   brokerRequests,
@@ -41,7 +41,7 @@ import { type StartPlace, wire } from './start-place.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
-/** Slower handlers gain nothing from large pulls, which would let other queues wait longer. */
+/** Large pulls are used only below this time per message. Otherwise they only delay other queues. */
 const FAST_MESSAGE_MS = 0.25;
 
 const { PULL_MESSAGE, QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET } = brokerRequests;
@@ -49,8 +49,8 @@ const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, QUERY_NOT_FOU
   responseCodes;
 
 /**
- * The offsets of a broadcasting member, by keys like `orders@broker-a:0`. A `Map` fits. `set` is called
- * every 5 s and at `close`.
+ * Stores the offsets of a broadcasting member, with keys like `orders@broker-a:0`. You can pass a
+ * `Map`. `set` is called every 5 s and when the consumer is closed.
  */
 export interface OffsetStore {
   get(queue: string): number | undefined | Promise<number | undefined>;
@@ -66,10 +66,10 @@ export interface QueueConsumerParts {
   /** The first pull waits for this promise. */
   readonly started: Promise<void>;
   readonly batchMessages: number | undefined;
-  /** Offsets by queue, kept here because members would overwrite each other's offsets on the broker. */
+  /** A broadcasting member's offsets. On the broker, members would overwrite each other's offsets. */
   readonly ownOffsets: OffsetStore | undefined;
   readonly lock: QueueLock | undefined;
-  /** Resolves when each message is done, or is left because the signal was aborted. */
+  /** Resolves when every message is done, or was abandoned because the signal was aborted. */
   readonly deliver: (messages: readonly ReceivedMessage[], delivery: Delivery) => Promise<void>;
   readonly onError: (error: Error) => void;
 }
@@ -85,7 +85,7 @@ export class QueueConsumer {
   #lastPullTimestamp = 0;
   #lastConsumeTimestamp = 0;
   #brokerId = MASTER_ID;
-  /** Whether the last pull was full and quickly handled, and the application has chosen no size. */
+  /** Whether to use large pulls: the last pull was full and fast, and `batchMessages` is not set. */
   #isFast = false;
 
   constructor(parts: QueueConsumerParts) {
@@ -99,7 +99,7 @@ export class QueueConsumer {
     return this.#parts.queue;
   }
 
-  /** Resolves when the first attempt to find the offset has ended, in whatever way. */
+  /** Resolves when the first attempt to find the start offset has ended, even if it failed. */
   get placed(): Promise<void> {
     return this.#placed.promise;
   }
@@ -128,10 +128,10 @@ export class QueueConsumer {
     if (address === undefined) return;
     await session.greet(address);
     if (progress !== this.#progress || !this.#hold.isHeld) return;
-    // Read after the waits: the broker may have moved the offset back meanwhile.
+    // Reads the offset only now, because the broker may have moved it back during the waits above.
     const header = { consumerGroup: group, ...wire(queue), commitOffset: progress.offset };
     if (lock !== undefined) {
-      // The next owner of the lock begins at this offset, so the release waits for the answer.
+      // Waits for the answer before the lock is released: the lock's next owner starts at this offset.
       await session.remoting.request(address, UPDATE_CONSUMER_OFFSET, { header });
       return;
     }
@@ -139,7 +139,7 @@ export class QueueConsumer {
     await session.remoting.notify(address, { code: UPDATE_CONSUMER_OFFSET.code, fields });
   }
 
-  /** Stops. Waits for running handlers only as long as they take to react to their signal. */
+  /** Stops consuming. Aborts the signal of the running handlers, and waits until they have reacted. */
   async stop(): Promise<void> {
     const reason = new Error('The queue is no longer consumed here');
     this.#end.abort(reason);
@@ -191,12 +191,12 @@ export class QueueConsumer {
     }
     const { subscription, queue, deliver, session } = this.#parts;
     const { clock } = session.runtime;
-    // The time that the first message takes to be consumed counts from here.
+    // Restarts the idle time, so that it measures how long the first message takes.
     this.#lastConsumeTimestamp = clock.wallMs();
     const pulledFrom = progress.offset;
     const messages = decodeMessages(body, queue.brokerName)
       .map((message) => withOriginalTopic(message, header.offsetDelta ?? 0))
-      // A batch is returned as a whole, even if the offset is in the middle of it.
+      // Skips earlier messages: a batch is returned whole, even if the offset is in its middle.
       .filter(({ queueOffset, tags }) => queueOffset >= pulledFrom && wants(subscription, tags));
     const offsets = messages.map(({ queueOffset }) => queueOffset);
     progress.begin(offsets, header.nextBeginOffset);
@@ -217,7 +217,7 @@ export class QueueConsumer {
     const address = await this.#requireReplica();
     this.#lastPullTimestamp = session.runtime.clock.wallMs();
     const isLarge = this.#isFast;
-    // All messages before the pull's offset are done.
+    // The pull can also commit its offset, because all messages before that offset are done.
     const commits =
       ownOffsets === undefined && offset > 0 && address === (await this.#findMaster());
     const flags = (isLarge ? PULL_FLAG.large : 0) | (commits ? PULL_FLAG.commitOffset : 0);
@@ -237,14 +237,14 @@ export class QueueConsumer {
       },
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `pull from "${queue.topic}"`,
-      // An urgent pull lets the broker work while the messages of other queues are handled.
+      // Sends a large pull at once, so that the broker works while other queues' messages are handled.
       isUrgent: isLarge,
       timeoutMs: PULL_TIMEOUT_MS,
       signal: this.#hold.signal,
     });
   }
 
-  /** The group's committed offset, or the offset where it should begin. */
+  /** The group's committed offset or, if there is none, the offset where the group should begin. */
   async #startOffset(): Promise<number> {
     const { session, group, queue, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();

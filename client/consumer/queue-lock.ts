@@ -1,8 +1,9 @@
 /**
- * The broker's lock on one queue, which lets one member of a group consume it. A broker keeps a lock
- * for 60 s after its last renewal. The member trusts it for half of that, like Java's client, and only
- * while its connection lasts: a broker that restarts forgets its locks. A new master keeps the locks,
- * so the member also releases a lock that it no longer trusts.
+ * The broker's lock on one queue, which lets one member of a group consume the queue. A broker keeps a
+ * lock for 60 s after its last renewal. Like Java's client, the member relies on the lock for half that
+ * time. It also stops relying on the lock when the connection closes, because a restarted broker
+ * forgets its locks. But a new master keeps the locks, so the member still releases a lock that it has
+ * stopped relying on.
  */
 import { lockAnswer, lockRequest } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
@@ -16,7 +17,7 @@ import type { Member } from './member.ts';
 const KEPT_MS = 60_000;
 const TRUST_MS = KEPT_MS / 2;
 const RENEW_MS = 10_000;
-/** The pause while another member has the lock, or while no master takes a release. */
+/** The pause between tries while another member has the lock, or no master accepts a release. */
 const RETRY_MS = 1000;
 
 const { LOCK_BATCH_MQ, UNLOCK_BATCH_MQ } = brokerRequests;
@@ -59,7 +60,7 @@ export class QueueLock implements Hold {
     return this.#grant !== undefined && this.#clock.monotonicMs() < this.#grant.untilMs;
   }
 
-  /** Calls `onTaken` and waits while another member has the lock. Rejects if the broker cannot be asked. */
+  /** Gets the lock. While another member has it, calls `onTaken` and waits. Rejects if a call fails. */
   async acquire(signal: AbortSignal, onTaken: () => void): Promise<void> {
     this.#lose();
     let grant = await this.#ask();
@@ -78,10 +79,10 @@ export class QueueLock implements Hold {
     this.#work.abort(reason);
   }
 
-  /** Tries until a master confirms the release, but only once if the consumer is closed. */
+  /** Retries until a master confirms the release. If the consumer is closed, tries only once. */
   async release(): Promise<void> {
     this.#lose();
-    // A renewal that arrives after the release would take the lock again.
+    // Waits for a running renewal, which would take the lock again if it arrived after the release.
     await this.#renewing;
     const request = { header: {}, body: this.#body() };
     while (this.#clock.monotonicMs() < this.#keptUntilMs) {
@@ -93,14 +94,14 @@ export class QueueLock implements Hold {
     }
   }
 
-  /** Undefined if another member has the lock. */
+  /** Requests the lock. Returns undefined if another member has it. */
   async #ask(): Promise<Grant | undefined> {
     const { session } = this.#member;
     const address = await this.#member.requireMaster(this.#queue);
     await session.greet(address);
     const connection = await session.remoting.connect(address);
     const untilMs = this.#clock.monotonicMs() + TRUST_MS;
-    // The broker may grant the lock although its answer is lost.
+    // Set before the request, because the broker may grant the lock even if its answer is lost.
     this.#keptUntilMs = this.#clock.monotonicMs() + KEPT_MS;
     const { body } = await session.remoting.request(address, LOCK_BATCH_MQ, {
       header: {},
@@ -128,7 +129,8 @@ export class QueueLock implements Hold {
     try {
       const grant = await this.#ask();
       if (this.#grant !== former) return;
-      // Another master may have given the lock to another member in between.
+      // If the master has changed, another member may have held the lock meanwhile, so it counts as
+      // lost.
       if (grant?.address === former.address && this.isHeld) this.#keep(grant);
       else this.#lose();
     } catch (error) {

@@ -1,8 +1,8 @@
 /**
- * Reads a topic without a consumer group: every queue from a position that the reader chooses, and
- * no offsets are stored. For tools: two readers see the same messages, and consumers miss none.
+ * Reads every queue of a topic from a chosen position, without a consumer group and without storing
+ * offsets. It is meant for tools: two readers see the same messages, and take none away from consumers.
  *
- * Messages of one queue arrive in order. Errors do not end the reader, because brokers come back.
+ * Messages of one queue arrive in order. The reader continues after errors, because brokers recover.
  * Bound: the messages of one pull per queue.
  */
 import {
@@ -49,9 +49,9 @@ export interface ReaderStartOptions extends ClientOptions, StartOptions {
   readonly topic: string;
   /** `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`; every message if absent. */
   readonly expression?: Filter;
-  /** `last` if absent: only new messages. */
+  /** Where reading begins. The default is `last`, which reads only new messages. */
   readonly startFrom?: StartFrom;
-  /** Must not throw. Without this option, use `for await`. */
+  /** Handles each message, and must not throw. If you leave this option out, use `for await`. */
   readonly onMessage?: ((message: ReceivedMessage) => void) | undefined;
   /** Called when a queue could not be read; the reader tries again. */
   readonly onError?: (error: Error) => void;
@@ -86,8 +86,9 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
   }
 
   /**
-   * Resolves once the topic and the places to begin are found. Rejects with a `Failure` if there is no such topic, an
-   * option is wrong or a broker refuses the SQL92 filter, and with a `NetworkError` if no name server can be reached.
+   * Resolves once the topic and the start offsets are found. Rejects with a `Failure` if the topic does
+   * not exist, an option is invalid or a broker refuses the SQL92 filter. Rejects with a `NetworkError`
+   * if no name server can be reached.
    */
   static async start(options: ReaderStartOptions): Promise<Reader>;
   static async start(runtime: Runtime, options: ReaderStartOptions): Promise<Reader>;
@@ -96,13 +97,13 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     return started(reader, reader.#options, () => reader.#begin());
   }
 
-  /** The messages, for a reader without `onMessage`. The loop ends at `close`. */
+  /** Iterates over the messages, for a reader without `onMessage`. `close` ends the loop. */
   messages({ signal }: Pick<LoopOptions, 'signal'> = {}): AsyncGenerator<ReceivedMessage, void> {
     if (this.#options.onMessage === undefined) return this.#inbox.messages({ signal });
     throw new Failure('IllegalOperation', 'Cannot use a loop: the reader has onMessage');
   }
 
-  /** Does not wait: messages that have not arrived yet are dropped. */
+  /** Closes the reader at once. Messages that have not arrived yet are dropped. */
   async close(): Promise<void> {
     this.#end.abort(new Error('The reader is closed'));
     this.#routePoll?.cancel();
@@ -128,13 +129,13 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     await requireUsableFilter(this.#session, TOOLS_GROUP, this.#subscription);
     const place = new StartPlace(this.#session, startFrom);
     const offsets = await Promise.all(
-      // After an error, the queue's reading loop tries again and reports the error.
+      // Errors are ignored here: the queue's read loop tries again and reports them.
       queues.map((queue) => unlessRefused(this.#firstOffset(queue, place))),
     );
     if (this.#end.signal.aborted) return;
     place.settle();
     for (const [at, queue] of queues.entries()) this.#add(queue, place, offsets[at]);
-    // A queue that appears later may have old messages, if its broker was down.
+    // Later queues use the same start position, since a broker that was down may have old messages.
     this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
       void this.#queues().then((later = []) => {
         for (const queue of later) this.#add(queue, place, undefined);
@@ -172,7 +173,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     return place.offsetIn(queue, await this.#requireBroker(queue));
   }
 
-  /** Makes one pull; returns the offset of the next one. */
+  /** Pulls once, and returns the offset for the next pull. */
   async #pullOnce(queue: MessageQueue, offset: number): Promise<number> {
     const { signal } = this.#end;
     const address = await this.#requireBroker(queue);
@@ -197,7 +198,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     });
     for (const message of decodeMessages(reply.body, queue.brokerName)) {
       if (signal.aborted) break;
-      // A batch is returned as a whole, even if the offset is in the middle of it.
+      // Skips earlier messages: a batch is returned whole, even if the offset is in its middle.
       const isNext = message.queueOffset + (reply.header.offsetDelta ?? 0) >= offset;
       if (!isNext || !wants(this.#subscription, message.tags)) continue;
       if (this.#options.onMessage !== undefined) this.#options.onMessage(message);

@@ -1,10 +1,11 @@
 /**
- * Rebalance: keeps one `QueueConsumer` running for each queue that belongs to this member. For each
- * topic it asks a broker for the members of the group, computes its own share of the queues as
- * every other member does, stops the queues that it has lost and starts the new ones.
+ * Keeps one `QueueConsumer` running for each queue that belongs to this member. For each topic, a
+ * rebalance asks a broker for the members of the group and computes this member's share of the queues,
+ * as every other member does. Then it stops the lost queues and starts the new ones.
  *
- * Invariant: one rebalance runs at a time. Requests during a run cause one more run. A run never waits
- * for handlers: a lost queue stops by itself, and is not started again before that.
+ * Invariant: one rebalance runs at a time, and requests during a rebalance cause one more. A rebalance
+ * never waits for handlers: a lost queue stops in the background, and is not restarted until it has
+ * stopped.
  */
 import { consumerIdList } from '../../protocol/bodies/mod.ts';
 import { averageShare, brokerRequests, responseCodes } from '../../protocol/mod.ts';
@@ -21,11 +22,11 @@ export interface RebalancerParts {
   readonly session: Session;
   readonly group: string;
   readonly subscriptions: readonly Subscription[];
-  /** Whether this member consumes every queue, whatever other members there are. */
+  /** Whether this member consumes every queue, regardless of other members. */
   readonly isBroadcasting: boolean;
   /** Once this signal is aborted, no rebalance and no queue is started. */
   readonly signal: AbortSignal;
-  /** Gets the errors that keep this member from finding its share. */
+  /** Receives the errors that prevent this member from computing its share of the queues. */
   readonly onError: (error: unknown) => void;
   readonly startQueue: (subscription: Subscription, queue: MessageQueue) => QueueConsumer;
 }
@@ -33,7 +34,7 @@ export interface RebalancerParts {
 export class Rebalancer {
   readonly #parts: RebalancerParts;
   readonly #queues = new Map<string, QueueConsumer>();
-  /** The lost queues whose handlers still run. */
+  /** The lost queues whose handlers are still running. */
   readonly #stopping = new Map<string, { readonly end: Promise<void>; isWanted: boolean }>();
   #running: Promise<void> | undefined;
   #isRequested = false;
@@ -42,7 +43,6 @@ export class Rebalancer {
     this.#parts = parts;
   }
 
-  /** The consumers of the queues that are assigned to this member. */
   get queues(): QueueConsumer[] {
     return [...this.#queues.values()];
   }
@@ -76,7 +76,7 @@ export class Rebalancer {
     }
   }
 
-  /** This member's queues of a topic; undefined if nothing is known and nothing should change. */
+  /** This member's queues of a topic. Undefined if that is unknown, so the assignment should stay. */
   async #findShare(topic: string): Promise<MessageQueue[] | undefined> {
     const { isBroadcasting, session } = this.#parts;
     const route = await session.routes.find(topic);
@@ -85,14 +85,14 @@ export class Rebalancer {
     if (isBroadcasting) return queues;
     const members = await this.#listMembers(route);
     if (!members.includes(session.clientId)) {
-      // The brokers do not know this member yet, or have forgotten it.
+      // The brokers do not know this member (yet), so register with a heartbeat and ask again.
       await session.heartbeat();
       return averageShare(queues, await this.#listMembers(route), session.clientId);
     }
     return averageShare(queues, members, session.clientId);
   }
 
-  /** The ids of the group's members, from a random broker of the topic; empty if it refuses. */
+  /** Asks a random broker of the topic for the ids of the group's members. Empty if it refuses. */
   async #listMembers({ brokers }: TopicRoute): Promise<string[]> {
     const { group, session } = this.#parts;
     const addresses = brokers.flatMap((broker) => [...broker.addresses.values()]);

@@ -1,6 +1,7 @@
 /**
- * A popped message, which its broker hides from the group for a time. Each change of that time gives a
- * new receipt handle, and the old handle silently does nothing. So requests run one at a time.
+ * A popped message, which its broker hides from the group for the invisible time. Each change of that
+ * time returns a new receipt handle, and the broker silently ignores the old one. So requests run one
+ * at a time.
  */
 import {
   brokerRequests,
@@ -55,7 +56,7 @@ export class Receipt {
     });
   }
 
-  /** The message comes again after `delayMs`. With `suspend`, this does not count as a retry. */
+  /** Has the message delivered again after `delayMs`. If `suspend` is set, that counts as no retry. */
   giveBack(delayMs: number, suspend: boolean): Promise<void> {
     this.isSettled = true;
     return this.#turns.run(() => this.#change(delayMs, suspend));

@@ -1,4 +1,4 @@
-/** Replies to a request. The broker that has stored the request has a connection to its sender. */
+/** Sends a reply through the broker that stored the request, which is connected to the requester. */
 import {
   AUTO_CREATE_TOPIC,
   brokerRequests,

@@ -2,7 +2,7 @@
 import { consumerRunningInfo, type SubscriptionData } from '../../protocol/bodies/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 
-/** The state of a queue that is assigned to this consumer. Times are 0 for never. */
+/** The state of a queue that is assigned to this consumer. A time of 0 means "never". */
 export interface QueueState {
   readonly queue: MessageQueue;
   readonly offset: number;

@@ -1,6 +1,6 @@
 /**
- * Makes it known when a broker refuses an SQL92 filter. Such a broker refuses every pull, so the
- * consumer would look healthy and get nothing.
+ * Reports when a broker refuses an SQL92 filter. Such a broker refuses every pull, so the consumer
+ * would otherwise look healthy but receive nothing.
  */
 import { checkClientRequest } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
@@ -13,8 +13,8 @@ import { type Subscription, subscriptionData } from './subscription.ts';
 const WARNING_MS = 60_000;
 
 /**
- * Asks every broker of the topic, because each has its own options. Throws a `Failure` if one
- * refuses the filter. Brokers that cannot be asked now are left to `FilterWarning`.
+ * Throws a `Failure` if a broker of the topic refuses the filter. Asks every broker, because each has
+ * its own options. For brokers that are unreachable now, `FilterWarning` reports a refusal later.
  */
 export async function requireUsableFilter(
   session: Session,
@@ -71,12 +71,12 @@ export class FilterWarning {
   }
 }
 
-/** What is wrong with the filter; undefined if the error has another reason. */
+/** Returns what is wrong with the filter, or undefined if the error has another cause. */
 function findProblem(error: unknown): string | undefined {
   if (!(error instanceof RemoteRefusal)) return undefined;
   const { code, remark } = error;
   if (code === responseCodes.SUBSCRIPTION_PARSE_FAILED) return remark;
-  // This refusal has no code of its own.
+  // Checks the text, because this refusal has no response code of its own.
   if (!remark.includes('does not support consumer to filter')) return undefined;
   return 'the broker does not filter by SQL92, it needs enablePropertyFilter=true';
 }

@@ -1,6 +1,7 @@
 /**
- * Finds where a client begins in a queue that has no saved offset. `last` is the end of the queue
- * during `start`. A queue that is found later may have got messages since, so it is searched by time.
+ * Finds where a client begins in a queue that has no saved offset. `last` means the end of the queue at
+ * the time of `start`. A queue that is found later may have received messages since then, so it is
+ * searched by time.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
@@ -18,7 +19,7 @@ export class StartPlace {
     this.#from = from;
   }
 
-  /** Call it when `start` resolves. */
+  /** Replaces `last` with the current time. Call this when `start` resolves. */
   settle(): void {
     if (this.#from === 'last') this.#from = new Date(this.#session.runtime.clock.wallMs());
   }
@@ -34,13 +35,12 @@ export class StartPlace {
         : await remoting.request(address, SEARCH_OFFSET_BY_TIMESTAMP, {
             header: { ...header, timestamp: from.getTime() },
           });
-    // An end offset that is learned after `start` may skip messages that were sent since.
+    // If `start` has ended meanwhile, search by time: the end offset could skip new messages.
     if (from !== this.#from) return this.offsetIn(queue, address);
     return found.offset ?? 0;
   }
 }
 
-/** The fields that name a queue in a request. */
 export function wire({ topic, brokerName, queueId }: MessageQueue) {
   return { topic, queueId, bname: brokerName };
 }

@@ -1,4 +1,4 @@
-/** The messages that a consumer wants from a topic: all, by tags, or by their properties. */
+/** A subscription selects messages of a topic: all of them, by tag, or by their properties. */
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
 import { Failure, javaHash, splitTagExpression } from '../../protocol/mod.ts';
 
@@ -16,7 +16,7 @@ export interface Subscription {
   readonly type: 'TAG' | 'SQL92';
   /** `*`, `TagA || TagB`, or SQL92. */
   readonly expression: string;
-  /** Empty if every tag is wanted, and with SQL92, which only brokers evaluate. */
+  /** Empty if every tag is wanted, or if the filter is SQL92, which only brokers evaluate. */
   readonly tags: ReadonlySet<string>;
   /** Brokers compare versions to find the newer one of two subscriptions. */
   readonly version: number;
@@ -47,12 +47,12 @@ function tagSubscription(topic: string, expression: string, version: number): Su
   return { topic, type: 'TAG', expression: shortest, tags, version };
 }
 
-/** Brokers filter only by the tag's hash, which two tags may share. */
+/** Checks the tag again, because brokers compare only its hash, which two tags may share. */
 export function wants({ tags }: Subscription, tag: string | undefined): boolean {
   return tags.size === 0 || (tag !== undefined && tags.has(tag));
 }
 
-/** The subscription in the form of a heartbeat. */
+/** Converts the subscription to its form in a heartbeat. */
 export function subscriptionData(subscription: Subscription): SubscriptionData {
   const { topic, type, expression, tags, version } = subscription;
   return {

@@ -22,12 +22,12 @@ import {
 import { formatAddress } from '../../runtime/mod.ts';
 import type { BodyOptions, ReceivedMessage, ReceivedReply } from './message.ts';
 
-/** Decodes the messages of a pull answer, also those in batches, and decompresses their bodies. */
+/** Decodes the messages of a pull answer, unpacks batches, and decompresses the bodies. */
 export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
   return new AnswerDecoder(brokerName, true).decode(body);
 }
 
-/** Like `decodeMessages`, for tools: a body that cannot be decompressed must not hide any message. */
+/** Like `decodeMessages`, for tools. If a body cannot be decompressed, the message is still returned. */
 export function inspectMessages(
   body: Buffer,
   brokerName: string,
@@ -37,7 +37,7 @@ export function inspectMessages(
   return bodies === 'stored' ? stored : stored.map(withOriginalBody);
 }
 
-/** A reply does not come as a record. Throws if its body cannot be decompressed. */
+/** Decodes a reply, which is not sent as a record. Throws if its body cannot be decompressed. */
 export function decodeReply(body: Buffer, sysFlag: number, properties: Properties): ReceivedReply {
   return { body: decompress(body, sysFlag), properties };
 }
@@ -50,7 +50,7 @@ function withOriginalBody({ compression = 0, ...message }: ReceivedMessage): Rec
   }
 }
 
-/** What differs between the messages of a batch. */
+/** The fields that differ between the messages of a batch. */
 type Content = Pick<DecodedRecord, 'body' | 'flag' | 'queueOffset' | 'sysFlag'>;
 
 interface ShownHost {

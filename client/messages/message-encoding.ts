@@ -31,7 +31,7 @@ export interface EncodedMessage {
 export interface EncodingOptions {
   /** Generates ids for messages that have none. */
   readonly keys: UniqueKeys;
-  /** Whether brokers are asked to store the message once, however often it is sent. */
+  /** Whether to ask brokers to store the message only once, even if it is sent several times. */
   readonly isIdempotent: boolean;
 }
 
@@ -83,7 +83,7 @@ export function hasDelay({ delayLevel, delayMs, deliverAt }: OutgoingMessage): b
   return delayLevel !== undefined || delayMs !== undefined || deliverAt !== undefined;
 }
 
-/** The property that asks for a delay; empty if the message is for now. */
+/** The encoded delay property, or an empty string if the message has no delay. */
 function delayProperty(message: OutgoingMessage): string {
   if (!hasDelay(message)) return '';
   const { topic, delayLevel, delayMs, deliverAt } = message;

@@ -1,6 +1,6 @@
 /** Messages as applications see them. */
 
-/** A queue: a part of a topic in which messages have an order. */
+/** A queue: a part of a topic in which messages are ordered. */
 export interface MessageQueue {
   readonly topic: string;
   readonly brokerName: string;
@@ -20,13 +20,14 @@ export interface OutgoingMessage {
    */
   readonly messageGroup?: string | undefined;
   /**
-   * A whole number from 0 on. In a topic of the type PRIORITY, gRPC and POP consumers get higher
-   * priorities first. The broker chooses the queue by it. Not with a message group or a delay.
+   * An integer from 0 up. In a topic of type PRIORITY, gRPC and POP consumers get higher priorities
+   * first, and the broker chooses the queue by priority. It cannot be combined with a message group or
+   * a delay.
    */
   readonly priority?: number | undefined;
   /**
-   * The lite topic, if `topic` has the type LITE. Its name chooses the broker group, as in a proxy.
-   * Not with a message group, a priority or a delay.
+   * The lite topic, if `topic` has the type LITE. The name selects the broker group, by the same rule
+   * as in a proxy. It cannot be combined with a message group, a priority or a delay.
    */
   readonly liteTopic?: string | undefined;
   /** Properties of the application. Names with a meaning in RocketMQ are refused. */
@@ -40,11 +41,11 @@ export interface OutgoingMessage {
   readonly delayMs?: number | undefined;
   /** Consumers see the message at this time; a number counts milliseconds since 1970. */
   readonly deliverAt?: Date | number | undefined;
-  /** 1 to 18: 1 s, 5 s, 10 s, 30 s, 1 min … 2 h. */
+  /** A fixed delay, from level 1 to 18: 1 s, 5 s, 10 s, 30 s, 1 min … 2 h. */
   readonly delayLevel?: number;
   /**
-   * Identifies the message; generated if absent. An application that is unsure whether it has sent
-   * a message can send it again with the same id: with an idempotent producer it is stored once.
+   * Identifies the message; generated if absent. If you are unsure whether a message was sent, send it
+   * again with the same id. If the producer is idempotent, the message is stored only once.
    */
   readonly messageId?: string | undefined;
   /** If false, the broker may answer before the message is on disk and on the replicas. */
@@ -56,28 +57,28 @@ export interface ReceivedMessage extends MessageQueue {
   readonly body: Buffer;
   /** Only for tools: why the body cannot be decompressed. `body` then has the stored bytes. */
   readonly bodyError?: string;
-  /** Only with `bodies: 'stored'`: `body` is still compressed, as these bits of the system flag say. */
+  /** Set only with `bodies: 'stored'`, if `body` is compressed: the system flag's compression bits. */
   readonly compression?: number;
   readonly tags: string | undefined;
   readonly keys: readonly string[];
   /** All properties, including RocketMQ's own. */
   readonly properties: ReadonlyMap<string, string>;
   readonly flag: number;
-  /** Its place in the queue. */
+  /** The position of the message in its queue. */
   readonly queueOffset: number;
-  /** Its place in the broker's commit log. */
+  /** The position of the message in the broker's commit log. */
   readonly logOffset: number;
-  /** Made by the producer. */
+  /** The id that the producer assigned. */
   readonly messageId: string;
-  /** Made by the broker: its address and the place in its log. */
+  /** The id that the broker assigned. It contains the broker's address and the log offset. */
   readonly offsetMessageId: string;
   readonly bornTimestamp: number;
   readonly bornHost: string;
   readonly storeTimestamp: number;
   readonly storeHost: string;
-  /** Number of times the message has been handed back. */
+  /** Number of times that the message has been retried. */
   readonly reconsumeTimes: number;
-  /** Only from a `LiteConsumer`. `queueOffset` is then the place in this lite topic. */
+  /** Set only by a `LiteConsumer`. `queueOffset` is then the position in this lite topic. */
   readonly liteTopic?: string;
 }
 
@@ -88,7 +89,7 @@ export interface OutgoingReply {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-/** What `request` resolves with. */
+/** The reply with which `request` resolves. */
 export interface ReceivedReply {
   readonly body: Buffer;
   /** All properties, including RocketMQ's own. */
@@ -96,13 +97,13 @@ export interface ReceivedReply {
 }
 
 export interface BodyOptions {
-  /** With `stored`, no body is decompressed. The default is `original`. */
+  /** `stored` returns bodies without decompressing them. The default is `original`. */
   readonly bodies?: 'original' | 'stored' | undefined;
 }
 
 export type SendStatus =
   | 'SEND_OK'
-  /** Stored, but not confirmed in time to be on disk or on a replica. */
+  /** The message is stored, but was not confirmed on disk or on a replica in time. */
   | 'FLUSH_DISK_TIMEOUT'
   | 'FLUSH_SLAVE_TIMEOUT'
   | 'SLAVE_NOT_AVAILABLE';

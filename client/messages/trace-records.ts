@@ -23,14 +23,14 @@ export interface SentRecord {
   readonly isSuccess: boolean;
 }
 
-/** A consumer has begun to consume the message; `requestId` links to the record of the end. */
+/** A consumer has begun to consume the message. `requestId` links this record to its result. */
 export interface ConsumeStartedRecord {
   readonly kind: 'begun';
   readonly timestamp: number;
   readonly group: string;
   readonly messageId: string;
   readonly requestId: string;
-  /** How often the message was tried before. */
+  /** Number of earlier attempts to consume the message. */
   readonly retries: number;
 }
 
@@ -56,7 +56,7 @@ export interface EndedRecord {
   readonly isAnswer: boolean;
 }
 
-/** A producer has taken back a message that was not delivered yet. */
+/** A producer has recalled a message that was not delivered yet. */
 export interface RecalledRecord {
   readonly kind: 'recalled';
   readonly timestamp: number;
@@ -88,7 +88,7 @@ export function parseTrace(body: Buffer): TraceRecord[] {
 }
 
 interface Kind {
-  /** The least number of fields. */
+  /** Minimum number of fields. */
   readonly fields: number;
   readonly read: (fields: readonly string[]) => TraceRecord;
 }

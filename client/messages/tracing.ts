@@ -1,32 +1,32 @@
 /**
- * Spans for OpenTelemetry, by its conventions for messaging. The application passes the API in, so
- * the client does not depend on it. The context travels in properties such as `traceparent`, and a
- * consumer's spans are children of the send, so that a viewer shows one trace.
+ * Creates OpenTelemetry spans that follow the conventions for messaging. The application passes in the
+ * API module, so the client does not depend on it. The trace context is carried in properties such as
+ * `traceparent`. A consumer's spans are children of the send span, so that a viewer shows one trace.
  */
 import { PROPERTY } from '../../protocol/mod.ts';
 import type { OutgoingMessage, ReceivedMessage } from './message.ts';
 
 type Attributes = Record<string, string | number | undefined>;
 
-/** What the client uses of a `Span` of `@opentelemetry/api`. */
+/** The part of `Span` from `@opentelemetry/api` that the client uses. */
 export interface Span {
   setAttributes(attributes: Record<string, string | number | undefined>): unknown;
   setStatus(status: { code: number; message?: string }): unknown;
   end(): void;
 }
 
-/** What the client uses of a `Tracer` of `@opentelemetry/api`. */
+/** The part of `Tracer` from `@opentelemetry/api` that the client uses. */
 export interface Tracer {
   startSpan(name: string, options: object, context: unknown): Span;
 }
 
-/** What the client uses of a `TextMapPropagator` of `@opentelemetry/api`. */
+/** The part of `TextMapPropagator` from `@opentelemetry/api` that the client uses. */
 export interface Propagator {
   inject(context: unknown, carrier: unknown, setter: unknown): void;
   extract(context: unknown, carrier: unknown, getter: unknown): unknown;
 }
 
-/** The module `@opentelemetry/api` fits this type. */
+/** The part of the module `@opentelemetry/api` that the client uses. */
 export interface OpenTelemetry {
   readonly ROOT_CONTEXT: unknown;
   readonly context: { active(): unknown; with(context: unknown, run: () => unknown): unknown };
@@ -41,7 +41,6 @@ export interface OpenTelemetry {
   readonly propagator?: Propagator;
 }
 
-/** A span that has begun. */
 export interface OpenSpan {
   /** The context in which this span is the current span. */
   readonly context: unknown;
@@ -49,7 +48,7 @@ export interface OpenSpan {
   readonly fail: (error: unknown) => void;
 }
 
-/** Adds the context of a send to a message that has no context yet. */
+/** Adds the trace context of the send to a message, unless the message already has one. */
 export type Stamp = <M extends OutgoingMessage>(message: M) => M;
 
 /** `nack` asks for another delivery, `reject` for a dead letter. */
@@ -113,7 +112,7 @@ export class Tracing {
     return this.#beginFor('process', 'process', message, group);
   }
 
-  /** Runs a handler with its span as the current one. */
+  /** Runs a handler inside a new span, which is the active span meanwhile. */
   process(message: ReceivedMessage, group: string, run: () => void | Promise<void>): Promise<void> {
     const span = this.beginProcess(message, group);
     return within(span, async () => void (await this.#api.context.with(span.context, run)));

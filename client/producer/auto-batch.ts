@@ -1,9 +1,9 @@
 /**
- * Sends the messages of one turn of the event loop in batches. No timer delays them, and a message goes
- * at once if no other is under way. Each message keeps its own id and result.
+ * Combines the messages of one turn of the event loop into batches. No timer delays them, and a message
+ * is sent at once if no other send is in progress. Each message keeps its own id and result.
  *
- * The queues of a topic still get equal shares, and a queue gets its messages in the order of the
- * calls: a message that cannot be in a batch first flushes the messages before it.
+ * The queues of a topic still get equal shares, and each queue gets its messages in the order of the
+ * calls. So before a message that cannot be batched is sent, the waiting messages are flushed.
  *
  * Bound: the messages of one turn.
  */
@@ -16,9 +16,9 @@ import { joinPayloads, type SendPayload } from './send-payload.ts';
 import type { Sender, SendOptions } from './sender.ts';
 
 const BATCH_BYTES_MAX = 128 * 1024;
-/** In characters, so that even in UTF-8 no broker refuses a batch for one message's properties. */
+/** Limit in characters. It is low enough that no broker refuses the UTF-8 properties in a batch. */
 const PROPERTIES_LENGTH_MAX = 8192;
-/** After a broker has refused a batch for being a batch, messages go one by one for this long. */
+/** If a broker refuses a batch as such, messages are sent one by one for this long. */
 const REFUSED_MS = 60_000;
 
 interface Waiting {
@@ -57,7 +57,7 @@ export class AutoBatch {
     for (const topic of this.#waiting.keys()) this.flush(topic);
   }
 
-  /** Gives each queue one share. The sender takes the queues in turn. */
+  /** Sends the topic's waiting messages, in one batch per queue. The sender rotates the queues. */
   flush(topic: string): void {
     const waiting = this.#waiting.get(topic);
     if (waiting === undefined) return;
@@ -99,7 +99,7 @@ function hasOptions({ queue, signal, timeoutMs }: SendOptions): boolean {
   return queue !== undefined || signal !== undefined || timeoutMs !== undefined;
 }
 
-/** Whether brokers and proxies treat the message in a batch as they treat it alone. */
+/** Whether the message can be batched: brokers and proxies treat it as if it were sent alone. */
 function isPlain(message: OutgoingMessage, payload: SendPayload): boolean {
   const { flag, givenId, properties, sysFlag, topic } = payload;
   if (sysFlag !== 0 || flag !== (flag | 0) || givenId !== undefined) return false;
@@ -109,7 +109,7 @@ function isPlain(message: OutgoingMessage, payload: SendPayload): boolean {
   return message.waitForStore !== false && message.messageGroup === undefined && !hasDelay(message);
 }
 
-/** The end of the batch that begins at `start`: at most `endMax`, and after at least one message. */
+/** The end index of the batch that begins at `start`. It is above `start` and at most `endMax`. */
 function endOfBatch(waiting: readonly Waiting[], start: number, endMax: number): number {
   let bytes = 0;
   for (let at = start; at < endMax; at++) {
@@ -137,11 +137,11 @@ function resolveEach(batch: readonly Waiting[], result: SendResult): void {
   }
 }
 
-/** Whether nothing was stored, and the messages might be accepted one by one. */
+/** Whether the batch was refused with nothing stored, and single sends might succeed. */
 function isRefusedAsBatch(error: unknown): boolean {
   if (!(error instanceof RemoteRefusal)) return false;
   const { MESSAGE_ILLEGAL, REQUEST_CODE_NOT_SUPPORTED } = responseCodes;
-  // A batch beyond `maxMessageSize` has no code of its own.
+  // Checks the text, because a batch above `maxMessageSize` has no response code of its own.
   const isTooLarge = /maxMessageSize|size exceeded/.test(error.remark);
   return isTooLarge || error.code === MESSAGE_ILLEGAL || error.code === REQUEST_CODE_NOT_SUPPORTED;
 }

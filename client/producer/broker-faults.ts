@@ -1,9 +1,9 @@
 /**
- * Tracks the brokers that sends should avoid: brokers that could not be reached, until they answer
- * again, and brokers that have running calls and have not answered for a while. An unreachable
- * broker is probed with a separate request, so that no message has to be risked on it.
+ * Tracks the brokers that sends should avoid. These are unreachable brokers, until they answer again,
+ * and brokers that have left running calls unanswered for a while. An unreachable broker is probed with
+ * a separate request, so that no message is put at risk.
  *
- * Bound: the brokers to which calls failed. A broker that is in no route any more is forgotten.
+ * Bound: the brokers to which calls failed. A broker that has left all routes is forgotten.
  */
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
@@ -16,14 +16,14 @@ const PAUSE_MS_MAX = 1_000;
 export interface BrokerProbe {
   /** Whether a route has a broker at `address`. */
   isWanted(address: string): boolean;
-  /** Sends any request to the broker; returns whether it answers. */
+  /** Sends a probe request to the broker, and returns whether it answers. */
   answers(address: string): Promise<boolean>;
 }
 
 /** The running calls to one broker. */
 interface OpenCalls {
   count: number;
-  /** When the broker last answered, or was first asked if it has not answered yet. */
+  /** When the broker last answered. If it has not answered yet, when the first call was sent. */
   lastAnswerMs: number;
 }
 
@@ -111,7 +111,7 @@ export class BrokerFaults {
     }
     const timer = this.#unreachable.get(address);
     const isAlive = await this.#probe.answers(address);
-    // Meanwhile a message may have been accepted, and another one may have failed.
+    // Ignores the probe if sends have changed the broker's state in the meantime.
     if (this.#unreachable.get(address) !== timer) return;
     this.#markReachable(address);
     if (!isAlive) this.#markUnreachable(address, Math.min(pauseMs * 2, PAUSE_MS_MAX));

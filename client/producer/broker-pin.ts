@@ -11,7 +11,7 @@ import { mayBeStored } from './send-retries.ts';
 
 export class BrokerPin {
   readonly isIdempotent: boolean;
-  /** The broker group; undefined while the message may go to any group. */
+  /** The pinned broker group. Undefined as long as the message may go to any group. */
   brokerName: string | undefined;
   readonly #payload: SendPayload;
 
@@ -23,7 +23,7 @@ export class BrokerPin {
   noteRoute(route: TopicRoute, liteRoutes: LiteRoutes): void {
     const { givenId, liteTopic } = this.#payload;
     if (liteTopic !== undefined) this.brokerName ??= liteRoutes.brokerFor(route, liteTopic);
-    // The application may have sent a message with this id before.
+    // A given id always maps to the same group, because the application may have sent it before.
     if (this.isIdempotent && givenId !== undefined) this.brokerName ??= brokerForId(route, givenId);
   }
 

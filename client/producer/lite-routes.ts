@@ -1,12 +1,13 @@
 /**
- * Chooses the broker group of a lite topic, as a proxy does. A group that vanishes from the route keeps
- * its lite topics for a while: on another group, new messages would overtake waiting ones.
+ * Chooses the broker group for a lite topic, as a proxy does. If a group disappears from the route, its
+ * lite topics stay assigned to it for a while. On another group, new messages would overtake waiting
+ * ones.
  */
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 import { type QueueRoute, queueForKey, type TopicRoute } from '../session/route.ts';
 
-/** Counts from the last send whose route had the group. */
+/** How long a missing group keeps its lite topics, from the last send that saw it in the route. */
 const ABSENCE_MS_MAX = 600_000;
 
 interface Seen {
@@ -27,7 +28,7 @@ export class LiteRoutes {
     return this.queueFor(route, liteTopic)?.brokerName;
   }
 
-  /** The queue of a message group is chosen by the same rule. */
+  /** Chooses the queue for a lite topic. The same rule applies to message groups. */
   queueFor(route: TopicRoute, key: string): MessageQueue | undefined {
     const ms = this.#clock.monotonicMs();
     const groups = this.#seen.get(route.topic) ?? new Map<string, Seen>();

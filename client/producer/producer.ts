@@ -1,4 +1,4 @@
-/** The producer of ordinary messages. `sender.ts` says when a send is tried again, and where. */
+/** The producer of ordinary messages. See `sender.ts` for when and where a send is retried. */
 import { brokerRequests, decodeHandle, requireGroupName } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type {
@@ -20,11 +20,11 @@ const { RECALL_MESSAGE } = brokerRequests;
 const NO_OPTIONS: SendOptions = {};
 
 export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
-  /** Gantry's brokers store a message only once if it is sent again after a lost answer. */
+  /** If true, Gantry's brokers store a message only once, even if it is resent after a lost answer. */
   readonly idempotent?: boolean;
   /**
-   * Whether messages that are sent in the same turn of the event loop share requests; true if
-   * absent. No message waits for others, and each keeps its own result.
+   * Whether messages that are sent in the same turn of the event loop are batched; true if absent. No
+   * message waits for others, and each keeps its own result.
    */
   readonly autoBatch?: boolean;
 }
@@ -64,7 +64,7 @@ export class Producer implements AsyncDisposable {
     return new Producer(...withRuntime(given));
   }
 
-  /** How brokers and tools name this client. */
+  /** The id by which brokers and tools know this client. */
   get clientId(): string {
     return this.#session.clientId;
   }
@@ -74,15 +74,15 @@ export class Producer implements AsyncDisposable {
     return this.#sender.queues(topic);
   }
 
-  /** The queue for all messages with this key, as a proxy chooses it for a message group. */
+  /** The queue for all messages with this key. A proxy picks the same queue for a message group. */
   queueFor(topic: string, key: string): Promise<MessageQueue> {
     return this.#sender.queueFor(topic, key);
   }
 
   /**
-   * Resolves once the message is stored. A `status` other than `SEND_OK` means that the broker
-   * could not confirm in time that the message is on disk or on a replica. Rejects with the error
-   * of the last try; if that says that no broker was left, its `cause` is an earlier error.
+   * Resolves once the message is stored. A `status` other than `SEND_OK` means that the broker could
+   * not confirm in time that the message is on disk or on a replica. Rejects with the error of the last
+   * try. If that error only says that no broker was left, its `cause` is an earlier error.
    */
   send(message: OutgoingMessage, options: SendOptions = NO_OPTIONS): Promise<SendResult> {
     const { tracing } = this.#session;
@@ -92,8 +92,8 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Sends a message and resolves with the first reply of a consumer. Without a reply in time it
-   * rejects with the `NetworkError` `TimedOut`; the message may still be consumed.
+   * Sends a message and resolves with the first reply of a consumer. If no reply arrives in time,
+   * rejects with the `NetworkError` `TimedOut`. The message may still be consumed later.
    */
   request(message: OutgoingMessage, options: SendOptions = {}): Promise<ReceivedReply> {
     return this.#session.sendTraced([message], async (stamp) => {
@@ -125,8 +125,8 @@ export class Producer implements AsyncDisposable {
   }
 
   /**
-   * Takes back a message that consumers do not see yet. Rejects if it is too late, or if the broker
-   * does not allow it.
+   * Cancels a delayed message that is not delivered yet. Rejects if it is too late, or if the broker
+   * does not allow recalls.
    */
   async recall(recallHandle: string): Promise<void> {
     const { topic, brokerName } = decodeHandle(recallHandle);

@@ -1,4 +1,4 @@
-/** Selects the queue for a message. The queues take turns, except queues that should be avoided. */
+/** Selects the queue for a message by round robin, and skips queues that should be avoided. */
 import type { Random } from '../../runtime/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 
@@ -11,8 +11,8 @@ export class QueueChoice {
   }
 
   /**
-   * Returns the next queue whose broker is in none of the `avoided` sets. If there is none, the
-   * sets are ignored one by one, the last one first. Undefined if there are no queues.
+   * Returns the next queue whose broker is in none of the `avoided` sets. If there is no such queue,
+   * drops the sets one by one, starting with the last. Returns undefined if `queues` is empty.
    */
   choose(
     queues: readonly MessageQueue[],

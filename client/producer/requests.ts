@@ -1,9 +1,9 @@
 /**
- * Requests that wait for replies. A request names its sender's client id, and a broker pushes the
+ * Requests that wait for replies. A request contains its sender's client id, and a broker pushes the
  * reply to the connection that has sent a heartbeat with that id. Java's consumers reply through any
- * broker of the cluster, so the producer registers with all of them.
+ * broker of the cluster, so the producer registers with all brokers.
  *
- * Bound: the requests that the application has begun; each has a timeout.
+ * Bound: the requests that the application has begun. Each has a timeout.
  */
 import {
   type Command,
@@ -54,7 +54,7 @@ export class Requests {
     this.#waiting.set(id, reply);
     try {
       signal?.throwIfAborted();
-      // The reply may come before the answer to the send.
+      // The send is not awaited, because the reply may arrive before the send's answer.
       this.#send({ ...payload, properties, isRequest: true }, options).catch(reply.reject);
       return await abortable(reply.promise, signal);
     } finally {
@@ -63,7 +63,7 @@ export class Requests {
     }
   }
 
-  /** Takes a reply, and drops a late or second reply. Returns false for any other request. */
+  /** Handles a reply, and drops late or duplicate replies. Returns false for any other request. */
   onRequest({ body, code, fields }: Command): Buffer | false {
     if (code !== clientRequests.PUSH_REPLY_MESSAGE_TO_CLIENT.code) return false;
     const properties = parseProperties(fields['properties'] ?? '');

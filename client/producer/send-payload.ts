@@ -19,10 +19,10 @@ export interface SendPayload {
   readonly sysFlag: number;
   readonly flag: number;
   readonly isBatch: boolean;
-  /** The id that the application chose. It may reuse the id if it does not know about this send. */
+  /** The id that the application chose, if any. The application may send the same id again. */
   readonly givenId: string | undefined;
   readonly liteTopic?: string | undefined;
-  /** Whether a reply is expected. The broker must then know the producer first. */
+  /** Whether a reply is expected. If so, the producer must register with the broker first. */
   readonly isRequest?: boolean;
 }
 
@@ -45,8 +45,8 @@ export function payloadOf(message: OutgoingMessage, options: EncodingOptions): S
 }
 
 /**
- * Joins plain messages of one topic. The batch has no id of its own, so brokers store each message
- * with its own id, also in topics that store batches as a whole.
+ * Combines plain messages of one topic into a batch. The batch has no id of its own, so brokers store
+ * each message with its own id, even in topics that store batches as a whole.
  */
 export function joinPayloads(
   topic: string,

@@ -1,12 +1,11 @@
 /**
- * The retry policy of one send: whether an error is followed by another try, and when.
+ * The retry policy of one send: whether to retry after an error, and when.
  *
- * A message that could not be sent at all, because its broker is not running, is at a standby site
- * or has no master, does not use up a try.
+ * A try does not count if the message could not be sent at all, because its broker is not running, is
+ * at a standby site or has no master.
  *
- * If there is no other broker, the send waits a little longer each
- * time, until it times out. Without a route it does not wait, because the name server's address may
- * be wrong.
+ * If there is no other broker, the send waits a little longer before each try, until it times out. If
+ * the topic has no route, the send does not wait, because the name server's address may be wrong.
  */
 import { Failure, type FailureName, responseCodes } from '../../protocol/mod.ts';
 import { isStandbyRefusal, RemoteRefusal } from '../../remoting/mod.ts';
@@ -27,7 +26,7 @@ const retriable: ReadonlySet<number> = new Set([
   responseCodes.GO_AWAY,
 ]);
 
-/** Errors of this client which prove that the message was not sent. */
+/** Client errors that prove that the message was not sent. */
 const unsent: ReadonlySet<string> = new Set<NetworkErrorCode | FailureName>([
   'Refused',
   'UnknownHost',
@@ -59,7 +58,7 @@ export class SendRetries {
     this.#left = triesMax;
   }
 
-  /** Whether this try is the last, provided that it reaches a broker. */
+  /** Whether this is the last try, assuming that it reaches a broker. */
   get isLast(): boolean {
     return this.#left <= 1;
   }
@@ -98,7 +97,7 @@ function isRetriable(error: unknown): boolean {
   return isRefusal && retriable.has(error.code);
 }
 
-/** The error "no broker is left" explains little, so a broker's earlier error becomes its cause. */
+/** Adds an earlier error as the `cause`, because "no broker is left" alone explains little. */
 function withEarlierCause(last: unknown, errors: readonly unknown[]): unknown {
   const cause = errors.find((error) => !(error instanceof Failure));
   if (!(last instanceof Failure) || cause === undefined) return last;

@@ -1,13 +1,12 @@
 /**
  * Sends payloads. A send is tried up to `triesMax` times within one timeout, each time on another
- * broker. It is tried again if the broker could not be reached, or refused for a reason that may
- * not apply to other brokers. While there is another broker, a try gets half of the remaining time.
- * Brokers that failed recently are avoided. If there is no broker to send to, a message waits for
- * one.
+ * broker. It is retried if the broker was unreachable, or refused for a reason that may not apply to
+ * other brokers. If another broker is available, a try gets half of the remaining time. Brokers that
+ * failed recently are avoided. If no broker is available, the message waits for one.
  *
- * At least once: a message whose answer was lost is sent again, so consumers may see it twice. An
- * idempotent producer asks brokers to store it once. Only the broker group that may have stored the
- * message can recognize it, so such a message is never retried on another group.
+ * Delivery is at least once: if an answer is lost, the message is sent again, so consumers may see it
+ * twice. An idempotent producer asks brokers to store it only once. Only the broker group that may have
+ * stored the message can recognize it, so an idempotent message is never retried on another group.
  */
 import { AUTO_CREATE_TOPIC, brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
 import type { Reply } from '../../remoting/mod.ts';
@@ -30,7 +29,7 @@ import { QueueChoice } from './queue-choice.ts';
 import type { SendPayload } from './send-payload.ts';
 import { SendRetries } from './send-retries.ts';
 
-/** Maximum number of queues of a topic that its first message creates. */
+/** Maximum number of queues for a topic that is created by its first message. */
 const DEFAULT_TOPIC_QUEUES = 4;
 
 const NO_BROKERS: ReadonlySet<string> = new Set();
@@ -55,9 +54,9 @@ export interface SenderOptions {
 }
 
 export interface SendOptions {
-  /** Replaces `sendTimeoutMs`. For a request it includes the wait for the reply. */
+  /** Overrides `sendTimeoutMs`. For `request`, it includes the wait for the reply. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the wait: the call rejects with the signal's reason. The message may still be stored. */
+  /** Aborts the wait: the call rejects with the signal's reason. The message may still be stored. */
   readonly signal?: AbortSignal | undefined;
   /** Sends to this queue only. The message is then not retried, unless it is idempotent. */
   readonly queue?: MessageQueue | undefined;
@@ -73,7 +72,7 @@ interface Attempt {
   readonly pin: BrokerPin;
   route?: TopicRoute;
   queue?: MessageQueue;
-  /** Whether another broker group may get the message if this one fails. */
+  /** Whether another broker group can take the message if this try fails. */
   hasAnother?: boolean;
 }
 
@@ -89,7 +88,7 @@ export class Sender {
   readonly #queuesByRoute = new WeakMap<TopicRoute, readonly MessageQueue[]>();
   #running = 0;
 
-  /** `isIdempotent`: whether a broker group recognizes these messages when they come again. */
+  /** `isIdempotent` says whether a broker group recognizes a message that is sent again. */
   constructor(session: Session, options: SenderOptions, isIdempotent: boolean) {
     const { group, sendTimeoutMs = 3000, triesMax = 3 } = options;
     const { clock, random } = session.runtime;
@@ -106,7 +105,6 @@ export class Sender {
     });
   }
 
-  /** The number of sends that have not ended. */
   get running(): number {
     return this.#running;
   }
@@ -127,7 +125,7 @@ export class Sender {
     throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
   }
 
-  /** The address of the master that has `queue`, by the last known route. */
+  /** The address of the master that has `queue`, according to the last known route. */
   async requireMasterOf(queue: MessageQueue): Promise<string> {
     return this.#requireMaster(await this.#route(queue.topic), queue);
   }
@@ -171,7 +169,7 @@ export class Sender {
         const mayGoElsewhere = attempt.hasAnother === true && pin.brokerName === undefined;
         const hasRoute = attempt.route !== undefined;
         const pauseMs = retries.pauseAfter(error, { mayGoElsewhere, hasRoute });
-        // The broker may have moved. If there is no answer, the old route is used.
+        // Refreshes the route, because the broker may have moved. If that fails, the old route is used.
         const refreshed = unlessRefused(this.#session.routes.refresh(payload.topic));
         if (!mayGoElsewhere) await (pauseMs > 0 ? sleep(clock, pauseMs, signal) : refreshed);
       }
@@ -241,7 +239,7 @@ export class Sender {
     };
   }
 
-  /** The route of a topic; for a missing topic, the route it will get with its first message. */
+  /** The topic's route. For a missing topic, the route that it will have after its first message. */
   async #route(topic: string): Promise<TopicRoute> {
     const { routes } = this.#session;
     const known = await routes.find(topic);
@@ -267,7 +265,7 @@ export class Sender {
     return queues;
   }
 
-  /** `pin`: the only broker group that may get the message, if there is such a group. */
+  /** If `pin` is set, only that broker group may get the message. */
   #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
     const all = this.#queuesOf(route);
     const queues = pin === undefined ? all : all.filter(({ brokerName }) => brokerName === pin);
@@ -302,7 +300,9 @@ export class Sender {
     throw noMaster(topic, brokerName);
   }
 
-  /** Whether the broker answers. If not, its group may have another master by now. */
+  /**
+   * Probes a broker. If it does not answer, refreshes the routes, because the master may have changed.
+   */
   async #answers(address: string): Promise<boolean> {
     const isAlive = await this.#session.answers(address);
     if (!isAlive) this.#session.routes.refreshAllWith(address);

@@ -1,12 +1,12 @@
-/** Ends waits when the application's `AbortSignal` says so. */
+/** Lets the application cancel waits with an `AbortSignal`. */
 import { offAbort, onAbort } from '../../runtime/mod.ts';
 
 export interface StartOptions {
-  /** Ends the start, which then rejects with the signal's reason. A started client ignores it. */
+  /** Aborts `start`, which then rejects with the signal's reason. It has no effect afterwards. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Rejects with the signal's reason as soon as it is aborted. `work` itself goes on. */
+/** Rejects with the signal's reason as soon as it is aborted. `work` itself is not cancelled. */
 export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return work;
   return new Promise((resolve, reject) => {
@@ -28,7 +28,7 @@ export async function started<T extends { close(): Promise<void> }>(
     await abortable(begin(), signal);
     return client;
   } catch (error) {
-    // Closing may wait for the same servers as the start.
+    // Closing is abortable too, because it may wait for the same servers as `begin`.
     await abortable(client.close(), signal);
     throw error;
   }

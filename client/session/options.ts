@@ -18,13 +18,13 @@ export interface ClientOptions {
   /** Distinguishes clients on one machine; random if absent. Must be unique for each client. */
   readonly instanceName?: string;
   /**
-   * A name in the client's id, such as the version of a service: `HOST@INSTANCE@LABEL`. Many clients
-   * may share it. Up to 64 letters of ASCII, digits, `.`, `-` and `_`.
+   * A label in the client id (`HOST@INSTANCE@LABEL`), such as the version of a service. Many clients
+   * may share it. It may have up to 64 ASCII letters, digits, `.`, `-` and `_`.
    */
   readonly label?: string | undefined;
-  /** Connects to name servers and brokers by TLS; `{}` trusts the same authorities as Node. */
+  /** Connects to name servers and brokers with TLS. `{}` trusts the same authorities as Node. */
   readonly tls?: TlsOptions;
-  /** The user of every request, with its password or token. */
+  /** The user that signs every request, with a password or token. */
   readonly credentials?: ClientCredentials;
   /** Timeout of every request that does not set a longer one; 3000 if absent. */
   readonly requestTimeoutMs?: number;
@@ -32,9 +32,9 @@ export interface ClientOptions {
   readonly routePollMs?: number;
   /** How often the client sends heartbeats to brokers; 30,000 if absent. */
   readonly heartbeatMs?: number;
-  /** Receives warnings and errors; `console` if absent. A `Runtime` brings its own log. */
+  /** Receives warnings and errors; `console` if absent. If you pass a `Runtime`, its log is used. */
   readonly log?: Log;
-  /** The module `@opentelemetry/api`. Producers and consumers then make spans and pass contexts on. */
+  /** The module `@opentelemetry/api`. If set, clients create spans and propagate trace contexts. */
   readonly tracing?: OpenTelemetry | undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Keeps a producer known to the masters of its topics, whether it sends or not. A broker sends
- * checks of transactions and replies only on connections that have had a heartbeat. So a new master
- * or a new connection does not wait for the regular heartbeat.
+ * Keeps a producer registered with the masters of its topics, even if it sends nothing. A broker sends
+ * transaction checks and replies only on connections that have sent a heartbeat. So a new master or a
+ * new connection gets a heartbeat at once, before the regular one.
  */
 import { responseCodes } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
@@ -10,7 +10,7 @@ import { mastersOf } from './route.ts';
 import type { Session } from './session.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** A check makes no request while all topics exist and all their masters know the producer. */
+/** The check interval. A check sends nothing if all topics exist and all masters know the producer. */
 const LOOK_MS = 1000;
 
 export class Registration {
@@ -68,9 +68,9 @@ export class Registration {
       this.#greeted.add(connection);
       await session.heartbeatTo(address);
     } catch (error) {
-      // The group may have another master by now.
+      // Refreshes the routes, because the broker group may have a new master.
       if (error instanceof NetworkError) session.routes.refreshAllWith(address);
-      // A broker that is only busy gets the regular heartbeat.
+      // Other refusals are ignored: a busy broker gets the next regular heartbeat.
       else if (!(error instanceof RemoteRefusal) || error.code === responseCodes.NO_PERMISSION) {
         throw error;
       }

@@ -70,14 +70,14 @@ export function publishQueues(route: TopicRoute): MessageQueue[] {
     .flatMap((data) => queuesOf(topic, data, data.writeQueues));
 }
 
-/** The broker group for a message id. It stays the same while the topic is on the same groups. */
+/** The broker group for a message id. The result is stable while the topic's groups stay the same. */
 export function brokerForId({ queues }: TopicRoute, id: string): string | undefined {
   const names = byBrokerName(queues.filter(isWritable)).map(({ brokerName }) => brokerName);
   const bytes = Buffer.from(id);
   return names[crc32(bytes, 0, bytes.length) % names.length];
 }
 
-/** The queue that a proxy chooses for a message group or a lite topic. It may have no master now. */
+/** The queue that a proxy chooses for a message group or lite topic. Its master may be down. */
 export function queueForKey(route: TopicRoute, key: string): MessageQueue | undefined {
   const { topic, orderConfig } = route;
   const queues =
@@ -89,7 +89,7 @@ export function queueForKey(route: TopicRoute, key: string): MessageQueue | unde
   return queues[queueIndexOf(key, queues.length)];
 }
 
-/** A broker group that would take messages if it had a master. */
+/** Finds a writable broker group that has no master. */
 export function findGroupWithoutMaster(route: TopicRoute): string | undefined {
   return route.queues.find((data) => {
     return isWritable(data) && findMaster(route, data.brokerName) === undefined;
@@ -97,8 +97,8 @@ export function findGroupWithoutMaster(route: TopicRoute): string | undefined {
 }
 
 /**
- * The broker groups that had a master `before` and have none now. Without `before`, all groups that
- * have no master.
+ * The broker groups that had a master in `before` and have none in `now`. If `before` is undefined, all
+ * groups that have no master.
  */
 export function groupsThatLostMaster(now: TopicRoute, before: TopicRoute | undefined): string[] {
   return (before ?? now).brokers
@@ -107,7 +107,7 @@ export function groupsThatLostMaster(now: TopicRoute, before: TopicRoute | undef
     .filter((name) => before === undefined || findMaster(before, name) !== undefined);
 }
 
-/** The queues that consumers share. Their broker groups need no master. */
+/** The queues that consumers divide among themselves, including those of groups without a master. */
 export function subscribeQueues(route: TopicRoute): MessageQueue[] {
   return byBrokerName(route.queues)
     .filter(({ perm }) => (perm & PERMISSION.read) !== 0)
@@ -118,7 +118,6 @@ export function findMaster(route: TopicRoute, brokerName: string): string | unde
   return findBroker(route, brokerName)?.addresses.get(MASTER_ID);
 }
 
-/** The addresses of all masters. */
 export function mastersOf(brokers: Iterable<BrokerRoute>): string[] {
   return [...brokers].flatMap(({ addresses }) => addresses.get(MASTER_ID) ?? []);
 }

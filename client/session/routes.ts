@@ -1,7 +1,7 @@
 /**
- * Routes of the topics in use. A route is looked up when first needed and then every `pollMs`, and
- * more often after a broker group has lost its master. It stays in use if it cannot be refreshed,
- * because brokers work without name servers.
+ * The routes of the topics in use. A route is looked up when first needed and then every `pollMs`, or
+ * more often after a broker group has lost its master. If a refresh fails, the old route stays in use,
+ * because brokers keep working without name servers.
  *
  * Bound: the number of topics that the application uses.
  */
@@ -10,7 +10,7 @@ import type { NameServers } from './name-servers.ts';
 import { findMaster, groupsThatLostMaster, type TopicRoute } from './route.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** The first pause between lookups while a master is missing, and the growth of further pauses. */
+/** The first pause between lookups while a master is missing, and the factor by which it grows. */
 const MASTER_PAUSE_MS = 200;
 const MASTER_PAUSE_GROWTH = 1.5;
 
@@ -37,7 +37,7 @@ export class Routes {
     return this.#routes.get(topic) ?? this.refresh(topic);
   }
 
-  /** The last known route. */
+  /** Returns the last known route, without a lookup. */
   peek(topic: string): TopicRoute | undefined {
     return this.#routes.get(topic);
   }
@@ -51,7 +51,7 @@ export class Routes {
     return lookup;
   }
 
-  /** Looks up the routes that have a broker at `address`. */
+  /** Refreshes all routes that contain the broker at `address`. */
   refreshAllWith(address: string): void {
     for (const [topic, { brokers }] of this.#routes) {
       const isIn = brokers.some(({ addresses }) => [...addresses.values()].includes(address));
@@ -59,12 +59,11 @@ export class Routes {
     }
   }
 
-  /** Uses `route` for `topic`, which the first message will create. */
+  /** Uses `route` for a topic that does not exist yet, and that its first message will create. */
   adopt(topic: string, route: TopicRoute): void {
     this.#routes.set(topic, route);
   }
 
-  /** All routes in use. */
   all(): Iterable<TopicRoute> {
     return this.#routes.values();
   }

@@ -38,7 +38,7 @@ import { Routes } from './routes.ts';
 const POLL_MS = 30_000;
 const HEARTBEAT_MS = 30_000;
 const REQUEST_TIMEOUT_MS = 3000;
-/** Timeout for asking a broker whether it is running. */
+/** Timeout of the probe that checks whether a broker is running. */
 const ANSWER_TIMEOUT_MS = 1000;
 
 /** The groups a client is in. */
@@ -48,8 +48,8 @@ export interface SessionParts {
   /** Absent if the client is in no group. */
   readonly membership?: () => Membership;
   /**
-   * Handles a request of a broker, and returns the body of the answer if there is one; false if the
-   * request is unknown, and the session refuses it.
+   * Handles a request from a broker. Returns the body of the answer, if there is one. Returns false for
+   * an unknown request, which the session then refuses.
    */
   readonly onRequest?: (command: Command, connection: ClientConnection) => Buffer | boolean;
 }
@@ -66,7 +66,7 @@ export class Session {
   readonly #heartbeats: Timer | undefined;
   /** The connections on which a broker has accepted a heartbeat. */
   readonly #greeted = new WeakSet<ClientConnection>();
-  /** By address: the heartbeat that requests wait for. */
+  /** For each address, the pending first heartbeat, which other requests wait for. */
   readonly #greetings = new Map<string, Promise<void>>();
 
   constructor(runtime: Runtime, options: ClientOptions, parts: SessionParts = {}) {
@@ -95,7 +95,7 @@ export class Session {
     });
   }
 
-  /** Sends a heartbeat to every broker in use. Unreachable brokers get the next heartbeat. */
+  /** Sends a heartbeat to every broker in use. Unreachable brokers are skipped until the next time. */
   async heartbeat(): Promise<void> {
     const beat = this.#heartbeatData();
     if (beat === undefined) return;
@@ -108,13 +108,14 @@ export class Session {
     const request = { header: {}, ...this.#heartbeatData()?.request, what: 'send a heartbeat' };
     const connection = await this.remoting.connect(address);
     await this.remoting.request(address, brokerRequests.HEART_BEAT, request);
-    // If the broker has sent the client to another connection, the heartbeat was repeated there.
+    // If the broker made the client reconnect, the heartbeat was repeated on the new connection.
     if (!connection.closed) this.#greeted.add(await this.remoting.connect(address));
   }
 
   /**
-   * Resolves when the current connection to the broker has had a heartbeat. Only by a heartbeat does
-   * a broker know whose connection it is. If the broker refuses it, the next call tries again.
+   * Resolves when a heartbeat has been sent on the current connection to the broker. A broker needs the
+   * heartbeat to know which client uses the connection. If the broker refuses it, the next call tries
+   * again.
    */
   async greet(address: string): Promise<void> {
     while (!this.#greeted.has(await this.remoting.connect(address))) {
@@ -141,7 +142,7 @@ export class Session {
     return this.remoting.request(address, row, request);
   }
 
-  /** Runs `send`, with a span if the application traces. */
+  /** Runs `send`, inside an OpenTelemetry span if tracing is on. */
   sendTraced<T>(
     messages: readonly OutgoingMessage[],
     send: (stamp: Stamp) => Promise<T>,
@@ -202,7 +203,7 @@ export class Session {
     return { isConsumer, request: { header: {}, body } };
   }
 
-  /** Producers talk only to masters, consumers to every replica. */
+  /** The addresses of the brokers in use. Producers use only masters; consumers use replicas too. */
   #brokers(replicasToo: boolean): Set<string> {
     const addresses = new Set<string>();
     for (const { brokers } of this.routes.all()) {

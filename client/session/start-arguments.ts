@@ -1,6 +1,6 @@
 /**
- * The arguments that start a client: its options, after an optional `Runtime` to share, such as
- * that of a server or a simulation. Applications omit it and use this machine.
+ * The arguments of a client's `start`: an optional `Runtime`, then the options. Servers and simulations
+ * pass their own `Runtime`. Applications leave it out, and get one for the real machine.
  */
 
 import {
@@ -23,7 +23,7 @@ export function withRuntime<T extends { readonly log?: Log }>(
   return [nodeRuntimeWith(options.log ?? consoleLog()), options];
 }
 
-/** A `Runtime` whose clients connect by TLS, whatever their options say. */
+/** Returns a `Runtime` whose clients always connect with TLS, whatever their options say. */
 export function withTls(runtime: Runtime, options: TlsOptions): Runtime {
   return overTls(runtime, clientTls(options, runtime));
 }

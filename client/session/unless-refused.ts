@@ -1,5 +1,5 @@
 /**
- * For calls that are repeated later anyway: turns expected errors into undefined. A bug is rethrown
+ * Turns expected errors into undefined, for calls that will be repeated later anyway. A bug is rethrown
  * and ends the process.
  */
 import { Failure, MalformedFrame } from '../../protocol/mod.ts';

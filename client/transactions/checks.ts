@@ -1,8 +1,8 @@
 /**
- * Answers the brokers' questions about open transactions (CHECK_TRANSACTION_STATE) with what the
- * application's checker says. Without a decision nothing is sent, and the broker asks again.
+ * Answers the brokers' transaction checks (CHECK_TRANSACTION_STATE) with the decision of the
+ * application's checker. If the checker does not decide, nothing is sent, and the broker asks again.
  *
- * Bound: `PENDING_MAX` checks with `PENDING_BYTES_MAX` in all. Further ones are dropped.
+ * Bound: `PENDING_MAX` checks with `PENDING_BYTES_MAX` in total. Further checks are dropped.
  */
 import { brokerRequests, type Command, clientRequests, PROPERTY } from '../../protocol/mod.ts';
 import type { ClientConnection } from '../../remoting/mod.ts';
@@ -20,23 +20,23 @@ const TIMEOUT_MS = 10_000;
 const { CHECK_TRANSACTION_STATE } = clientRequests;
 const { END_TRANSACTION } = brokerRequests;
 
-/** `signal` is aborted when the answer is no longer awaited. */
+/** Decides how a transaction ended. `signal` is aborted when the answer is no longer needed. */
 export type TransactionChecker<D extends Decision = Decision> = (
   message: ReceivedMessage,
   signal: AbortSignal,
 ) => D | Promise<D>;
 
 export interface CheckOptions<D extends Decision = Decision> {
-  /** Only for producers with this checker: brokers may ask any member of the group. */
+  /** The producer group. All its producers need the same checker, since brokers may ask any of them. */
   readonly group: string;
-  /** All topics that the producer sends to. Their brokers can ask it even before its first send. */
+  /** All topics that the producer sends to. Their brokers can send checks even before the first send. */
   readonly topics: readonly string[];
   /**
    * Finds out how a transaction ended, even one begun by another process of the group. Must return
    * `unknown` while that process may still commit. An error counts as `unknown`.
    */
   readonly checker: TransactionChecker<D>;
-  /** A checker that takes longer counts as `unknown`; 10,000 if absent. */
+  /** If the checker takes longer than this, its result counts as `unknown`; 10,000 if absent. */
   readonly checkTimeoutMs?: number;
 }
 
@@ -50,7 +50,7 @@ export class Checks {
   readonly #options: CheckOptions;
   readonly #isRunningHere: (messageId: string) => boolean;
   readonly #slots = new Semaphore(RUNNING_MAX);
-  /** The newest check by message id. Each check names a new copy, which replaces the one before. */
+  /** The newest check for each message id. Each check refers to a new copy that replaces the last. */
   readonly #pending = new Map<string, Check>();
   readonly #calls = new Set<AbortController>();
   #pendingBytes = 0;
@@ -67,7 +67,7 @@ export class Checks {
     this.#isRunningHere = isRunningHere;
   }
 
-  /** Returns whether the request is a check. */
+  /** Handles a request from a broker. Returns false if it is not a transaction check. */
   onRequest(command: Command, connection: ClientConnection): boolean {
     if (command.code !== CHECK_TRANSACTION_STATE.code) return false;
     this.#take(command, connection).catch((error: unknown) => {
@@ -77,7 +77,7 @@ export class Checks {
     return true;
   }
 
-  /** Does not wait for checkers: their transactions stay open. */
+  /** Does not wait for running checkers. Their transactions stay open. */
   close(): void {
     this.#isClosed = true;
     for (const call of this.#calls) call.abort(new Error('The producer is closed'));
@@ -102,7 +102,7 @@ export class Checks {
     if (newest !== undefined) this.#answer(newest, message, decision);
   }
 
-  /** False for transactions of which the checker would find no trace, and which it might roll back. */
+  /** False for a running or foreign transaction. The checker would not find it, and might roll back. */
   #mayDecide({ topic, messageId, properties }: ReceivedMessage): boolean {
     const { log } = this.#runtime;
     const { group, topics } = this.#options;
@@ -150,11 +150,12 @@ export class Checks {
     }
   }
 
-  /** Oneway, because the broker asks again if the answer is lost. */
+  /** Sends the answer oneway, because the broker asks again if it is lost. */
   #answer({ header, connection }: Check, message: ReceivedMessage, decision: Decision): void {
     if (decision === 'unknown') return;
     const fields = END_TRANSACTION.request.encode({
-      // The real topic, for which the user has permissions; not the half topic that the check names.
+      // Sends the real topic, not the check's half topic, because the user has rights only on the
+      // former.
       topic: message.topic,
       producerGroup: this.#options.group,
       tranStateTableOffset: header.tranStateTableOffset,

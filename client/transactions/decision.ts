@@ -1,4 +1,4 @@
-/** How a transaction ends, and how its broker is told (END_TRANSACTION). */
+/** The outcome of a transaction, and how it is sent to the broker (END_TRANSACTION). */
 import {
   brokerRequests,
   Failure,
@@ -25,7 +25,7 @@ export const endingCodes: Readonly<Record<Ending, number>> = {
 
 const PAUSE_MS = 200;
 
-/** The broker is busy, or not the master any more. */
+/** The codes after which to retry: the broker is busy, or is no longer the master. */
 const retriable: ReadonlySet<number> = new Set([
   responseCodes.SYSTEM_BUSY,
   responseCodes.SERVICE_NOT_AVAILABLE,
@@ -39,7 +39,7 @@ export interface DecisionParts {
   readonly group: string;
 }
 
-/** For results of the application's functions, which may be written without types. */
+/** Validates the result of an application's function, which may be untyped JavaScript. */
 export function requireDecision(value: unknown): Decision {
   if (value === 'commit' || value === 'rollback' || value === 'unknown') return value;
   const shown = typeof value === 'string' ? `"${value}"` : `of type ${typeof value}`;
@@ -50,8 +50,8 @@ export function requireDecision(value: unknown): Decision {
 }
 
 /**
- * Tells the current master of the half message, and waits for its answer. Tries until the timeout
- * of a send is over. Resolves with the last error if no broker has confirmed the decision.
+ * Sends the decision to the current master of the half message, and waits for the answer. Retries until
+ * the send timeout has passed. Resolves with the last error if no broker has confirmed the decision.
  */
 export async function sendDecision(
   { session, sender, group }: DecisionParts,

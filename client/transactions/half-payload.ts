@@ -1,4 +1,4 @@
-/** The message of a transaction, in the form in which brokers hide it until it is committed. */
+/** Encodes a half message: the message of a transaction, which brokers hide until the commit. */
 import {
   Failure,
   formatProperties,
@@ -12,7 +12,7 @@ import { payloadOf, type SendPayload } from '../producer/send-payload.ts';
 
 const NO_DELAY = 'a transaction cannot have a delay';
 
-/** The fields that a transaction must not have, with the reason. */
+/** The message fields that are not allowed in a transaction, each with the reason. */
 const refusedFields = {
   delayMs: NO_DELAY,
   deliverAt: NO_DELAY,
@@ -37,7 +37,7 @@ export function halfPayloadOf(
   if (problem !== undefined) {
     throw new Failure('IllegalMessage', `Cannot begin a transaction: ${problem}`);
   }
-  // Brokers end all copies of a half message together, so the send need not be idempotent.
+  // The send need not be idempotent, because brokers commit or roll back all copies together.
   const payload = payloadOf(message, { keys, isIdempotent: false });
   const properties = parseProperties(payload.properties)
     .set(PROPERTY.TRANSACTION, 'true')

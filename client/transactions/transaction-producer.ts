@@ -1,8 +1,8 @@
 /**
  * Sends messages that consumers get only if a local transaction of the application commits.
  *
- * The local transaction is a function, so the producer knows while it runs and keeps the checker
- * away from it. When it has ended without a confirmed decision, the checker takes over.
+ * The local transaction is passed as a function, so the producer knows when it is running and does not
+ * call the checker for it meanwhile. If it ends without a confirmed decision, the checker decides.
  *
  * Bound: the sends that the application has begun.
  */
@@ -27,8 +27,9 @@ export interface TransactionProducerOptions<D extends Decision = Decision>
     SenderOptions {}
 
 /**
- * Does the application's work, and records it so that a checker can find it by `messageId`. Without
- * a `const D` in `send` and `start`, TypeScript refuses an async function that has only one result.
+ * Does the application's work, and records it so that a checker can find it by `messageId`. `send` and
+ * `start` declare `const D`, because TypeScript otherwise refuses an async function that always returns
+ * the same decision.
  */
 export type LocalTransaction<D extends Decision = Decision> = (half: {
   readonly messageId: string;
@@ -40,9 +41,9 @@ export interface TransactionResult {
   /** What the local transaction returned. */
   readonly decision: Decision;
   /**
-   * True if the broker has answered that the transaction has ended. It has ended as `decision`
-   * says, unless another process's checker decided first, or the broker had given it up. If false,
-   * it may still be open, and a checker decides: do not send the message again.
+   * True if the broker has confirmed that the transaction has ended. The outcome is `decision`, unless
+   * another process's checker decided first or the broker had given up on the transaction. If false,
+   * the transaction may still be open and a checker will decide it, so do not send the message again.
    */
   readonly isConfirmed: boolean;
   /** Why a commit or a rollback is not confirmed. */
@@ -55,7 +56,7 @@ export class TransactionProducer implements AsyncDisposable {
   readonly #parts: DecisionParts;
   readonly #checks: Checks;
   readonly #registration: Registration;
-  /** By message id, from before the half message is sent until the decision was sent. */
+  /** The running transactions by message id, from before the half message until after the decision. */
   readonly #running = new Map<string, Promise<unknown>>();
   #closing: Promise<void> | undefined;
 
@@ -69,7 +70,7 @@ export class TransactionProducer implements AsyncDisposable {
       membership: () => membership,
       onRequest: (command, connection) => this.#checks.onRequest(command, connection),
     });
-    // A copy on a second broker group would be a second transaction, which its checker commits too.
+    // Retries stay on one broker group. A copy on a second group would be committed as a duplicate.
     this.#parts = { session, group, sender: new Sender(session, options, true) };
     this.#registration = new Registration(session, topics);
   }
@@ -93,17 +94,17 @@ export class TransactionProducer implements AsyncDisposable {
     return started(producer, producer.#options, () => producer.#registration.start());
   }
 
-  /** How brokers and tools name this client. */
+  /** The id by which brokers and tools know this client. */
   get clientId(): string {
     return this.#parts.session.clientId;
   }
 
   /**
-   * Stores the message where no consumer sees it, runs `local`, and tells the broker its decision.
+   * Stores the message hidden from consumers, runs `local`, and sends its decision to the broker.
    *
-   * Rejects without running `local` if the message could not be stored. If `local` throws, rejects
-   * with that error and leaves the transaction to the checker, because the work may be done all the
-   * same. Once `local` has decided, it resolves.
+   * If the message could not be stored, rejects without running `local`. If `local` throws, rejects
+   * with that error and leaves the transaction to the checker, because the work may have been done
+   * anyway. If `local` returns a decision, the call always resolves.
    */
   async send<const D extends Decision>(
     message: TransactionMessage,
@@ -133,8 +134,8 @@ export class TransactionProducer implements AsyncDisposable {
   }
 
   /**
-   * Waits for the sends that have begun, so a local transaction must not await `close`. Transactions
-   * that stay open are left to the group's other producers, present or future.
+   * Waits for running sends, so a local transaction must not await `close`. Transactions that stay open
+   * are left to the group's other producers, including producers that start later.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close();
@@ -163,7 +164,7 @@ export class TransactionProducer implements AsyncDisposable {
     return { ...result, isConfirmed: error === undefined, error };
   }
 
-  /** No broker asks about a lost half message, so the message must be safe before any work is done. */
+  /** Requires `SEND_OK` before any work is done, because no broker checks a lost half message. */
   async #storeHalf(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     const half = await this.#parts.sender.send(payload, options);
     if (half.status === 'SEND_OK') return half;
@@ -185,7 +186,7 @@ export class TransactionProducer implements AsyncDisposable {
   }
 }
 
-/** Checks at run time, for programs without types. */
+/** Validates the options at run time, for applications in plain JavaScript. */
 function requireOptions({ group, topics, checker }: Partial<TransactionProducerOptions>): void {
   if (typeof group !== 'string') throw missing('group', 'a name that only this application uses');
   if (!Array.isArray(topics) || topics.length === 0) {

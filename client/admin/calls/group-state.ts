@@ -1,4 +1,4 @@
-/** Questions to one broker about one group and its clients. No question creates a group. */
+/** Queries to one broker about one group and its clients. None of them creates the group. */
 import type { CanaryState, ConsumeResult, PopGroupState } from '../../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
 import { RemoteRefusal } from '../../../remoting/mod.ts';
@@ -22,13 +22,12 @@ export interface QueueTimes {
   readonly queueId: number;
   /** Store time of the first message; negative if there is none. */
   readonly firstTimestamp: number;
-  /** The age of the message at the group's offset, by the broker's clock; wrong if the message expired. */
+  /** Age of the message at the group's offset, by the broker's clock. Invalid if it has expired. */
   readonly lagMs: number;
 }
 
 export interface ConnectedProducer extends GroupMember {
   readonly group: string;
-  /** The time of the producer's last heartbeat. */
   readonly lastSeenTimestamp: number;
 }
 
@@ -38,7 +37,7 @@ export interface DirectConsumption {
   readonly spentMs: number;
 }
 
-/** A broker that cannot answer for one group, such as a Java broker, sends all its groups. */
+/** Reads one group. If the broker lacks this request, as Java brokers do, reads all its groups. */
 export async function entry(broker: Server, group: string): Promise<GroupEntry> {
   const what = `read the settings of group "${group}"`;
   const one = await broker.ask('FIND_SUBSCRIPTIONGROUP', what, { group }).catch(ignoreRefusal);
@@ -59,7 +58,7 @@ export async function progress(
   topic?: string,
 ): Promise<ConsumerProgress> {
   const what = `read the progress of group "${group}"`;
-  // With `lo: false`, even a static topic gives the offsets of this broker's own queues.
+  // `lo: false` asks for the offsets of the broker's physical queues, even for a static topic.
   const header = { consumerGroup: group, topic, lo: false };
   const stats = await broker.find('GET_CONSUME_STATS', what, header);
   const queues = Array.from(stats?.offsetTable ?? [], ([queue, offsets]) => {
@@ -69,7 +68,7 @@ export async function progress(
   return { tps: stats?.consumeTps ?? 0, queues };
 }
 
-/** Empty if the broker does not have the topic. */
+/** Returns an empty list if the broker does not have the topic. */
 export async function queueTimes(
   broker: Server,
   group: string,
@@ -84,18 +83,18 @@ export async function queueTimes(
   }));
 }
 
-/** What the group has in flight; undefined if the broker does not report it, like a Java broker. */
+/** The group's in-flight messages. Undefined if the broker cannot report them (a Java broker). */
 export function findPopState(broker: Server, group: string): Promise<PopGroupState | undefined> {
   const what = `read the POP state of "${group}"`;
   return broker.ask('GET_POP_STATE', what, { consumerGroup: group }).catch(ignoreRefusal);
 }
 
-/** Undefined if the broker does not support canaries, like a Java broker or an older Gantry. */
+/** Undefined if the broker does not support canaries (a Java broker or an older Gantry). */
 export function findCanaryState(broker: Server, group: string): Promise<CanaryState | undefined> {
   return broker.find('GET_CANARY_STATE', `read the canary of "${group}"`, { consumerGroup: group });
 }
 
-/** Where a message is for a POP group; undefined if the group does not pop from its queue. */
+/** The POP state of one message. Undefined if the group does not pop from the message's queue. */
 export async function findPopStage(
   broker: Server,
   group: string,
@@ -106,7 +105,7 @@ export async function findPopStage(
   return (await broker.ask('GET_POP_STATE', what, header).catch(ignoreRefusal))?.stage;
 }
 
-/** The producers that send heartbeats to the broker, once for each of their groups. */
+/** The producers that send heartbeats to the broker. A producer is listed once per group. */
 export async function producers(broker: Server): Promise<ConnectedProducer[]> {
   const { data } = await broker.ask('GET_ALL_PRODUCER_INFO', 'list the producers of a broker', {});
   return [...data].flatMap(([group, members]) =>
@@ -122,7 +121,7 @@ export async function producers(broker: Server): Promise<ConnectedProducer[]> {
   );
 }
 
-/** Makes a member consume a message of this broker now. No offset changes. */
+/** Makes a member consume one of this broker's messages now. Offsets do not change. */
 export async function consumeDirectly(
   broker: Server,
   { group, clientId }: Member,

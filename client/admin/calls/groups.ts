@@ -21,14 +21,14 @@ export interface GroupSubscription {
   readonly expressionType: string;
 }
 
-/** A group with members on one broker. */
+/** The members and subscriptions of a group on one broker. */
 export interface GroupMembers {
   readonly members: readonly GroupMember[];
   readonly subscriptions: readonly GroupSubscription[];
   readonly messageModel: 'CLUSTERING' | 'BROADCASTING' | undefined;
 }
 
-/** A group in one queue of a broker. */
+/** Identifies a consumer group and one queue of a broker. */
 export interface GroupQueue {
   readonly group: string;
   readonly topic: string;
@@ -49,7 +49,7 @@ export async function groupConfigs(broker: Server): Promise<GroupConfig[]> {
   return Array.from(subscriptionGroupTable, ([groupName, config]) => ({ ...config, groupName }));
 }
 
-/** Creates or changes groups: either all or none. */
+/** Creates or changes groups. Either all groups are saved, or none. */
 export async function putGroups(broker: Server, groups: readonly GroupConfig[]): Promise<void> {
   const body = { groupConfigList: groups.map(groupRequest) };
   await broker.send('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST', 'make consumer groups', {}, body);
@@ -118,8 +118,8 @@ export async function resetOffset(broker: Server, queue: GroupQueue, to: Target)
 }
 
 /**
- * Sets where a group begins in a queue that it has not consumed yet. Creates the group if
- * necessary, on brokers that create groups on first use. Rejects if the offset is not taken.
+ * Sets where a group begins in a queue that it has not consumed yet. On brokers that create groups on
+ * first use, this creates the group. Rejects if the broker does not accept the offset.
  */
 export async function beginAt(broker: Server, queue: GroupQueue, at: Target): Promise<void> {
   const { group, topic, queueId } = queue;
@@ -127,9 +127,10 @@ export async function beginAt(broker: Server, queue: GroupQueue, at: Target): Pr
   await broker.send('GET_SUBSCRIPTIONGROUP_CONFIG', what, { group });
   const header = { consumerGroup: group, topic, queueId, commitOffset: at.offset };
   const commit = () => broker.send('UPDATE_CONSUMER_OFFSET', what, header);
-  // A broker that does not take the offset answers with success and a remark.
+  // A broker that ignores the offset still answers with success, but adds a remark.
   if ((await commit()).remark === '') return;
-  // After a loss, the broker takes any offset from a connection that has asked for the queue's start.
+  // After it has lost messages, a broker accepts the offset only if this connection has sent
+  // GET_MIN_OFFSET.
   await broker.send('GET_MIN_OFFSET', what, { topic, queueId });
   const { command, remark } = await commit();
   if (remark !== '') throw new RemoteRefusal(what, command);

@@ -1,4 +1,4 @@
-/** Questions to one broker about lite topics and their consumers. Times are 0 for never. */
+/** Queries to one broker about lite topics and their consumers. A time of 0 means "never". */
 import { splitLiteQueue } from '../../../protocol/mod.ts';
 import type { Server } from '../server.ts';
 
@@ -27,7 +27,7 @@ export interface LiteClientQuery {
   readonly parentTopic: string;
   readonly group: string;
   readonly clientId: string;
-  /** How many of the client's lite topics to name; 1,000 if absent. */
+  /** Maximum number of the client's lite topics to list; 1,000 if absent. */
   readonly count?: number | undefined;
 }
 
@@ -39,9 +39,9 @@ export interface LiteClientState {
 }
 
 export interface LiteLagQuery {
-  /** Only the lag in this lite topic. */
+  /** Limits the result to this lite topic. */
   readonly liteTopic?: string | undefined;
-  /** How many of the largest and of the oldest lags to name; 10 if absent. */
+  /** How many lite topics to list with the largest lag, and with the oldest lag; 10 if absent. */
   readonly count?: number | undefined;
 }
 
@@ -57,7 +57,7 @@ export interface LiteTopicLag {
 export interface LiteLag {
   readonly lag: number;
   readonly oldestTimestamp: number;
-  /** The lite topics with the most unread messages, and with the oldest. */
+  /** The lite topics with the most unread messages, and those with the oldest unread messages. */
   readonly liteTopics: readonly LiteTopicLag[];
 }
 

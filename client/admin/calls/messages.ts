@@ -20,7 +20,7 @@ const BODIES_BYTES_MAX = 67_108_864;
 export interface OffsetRange {
   readonly from: number;
   readonly to: number;
-  /** At most this many messages. In a compacted queue, not every offset has a message. */
+  /** Maximum number of messages. In a compacted queue, not every offset has a message. */
   readonly count?: number;
 }
 
@@ -49,7 +49,7 @@ export async function* messages(
   }
 }
 
-/** Like `messages`, but returns all at once. Rejects if their bodies would fill the memory. */
+/** Like `messages`, but returns one array. Rejects if the bodies would take too much memory. */
 export async function readMessages(
   broker: Server,
   queue: MessageQueue,
@@ -88,8 +88,8 @@ export async function findLogOffset(
 }
 
 /**
- * Makes the broker check the transaction of a half message with its producer again, even if the
- * broker had given the transaction up. `id` is the message's `offsetMessageId`.
+ * Makes the broker ask the producer again about a half message, even if the broker had given up on the
+ * transaction. `id` is the message's `offsetMessageId`.
  */
 export async function resumeTransactionCheck(
   broker: Server,
@@ -100,7 +100,7 @@ export async function resumeTransactionCheck(
   await broker.send('RESUME_CHECK_HALF_MESSAGE', what, { topic, msgId: id });
 }
 
-/** Does not use `send`, because a pull has further outcomes whose headers matter. */
+/** Does not use `send`, because a pull has several valid response codes, each with a header. */
 async function pull(
   { address, limits, link }: Server,
   { topic, brokerName, queueId }: MessageQueue,
@@ -125,7 +125,7 @@ async function pull(
     what,
     ...limits,
   });
-  // The queue has this message, so "nothing new" does not mean that the queue has ended.
+  // The queue has this offset, so PULL_NOT_FOUND means a failed read, not the end of the queue.
   if (code === PULL_NOT_FOUND && header.nextBeginOffset === offset && offset < header.maxOffset) {
     const remark = `${brokerName} cannot load offset ${offset} of queue ${queueId} now; its tiered storage may be failing. Try again later`;
     throw new RemoteRefusal(what, { ...command, code: responseCodes.SYSTEM_BUSY, remark });

@@ -1,4 +1,4 @@
-/** The state and the settings of brokers, name servers and controllers; elections. */
+/** Requests about the state and settings of brokers, name servers and controllers, and elections. */
 import type { BrokerReplicas, ForcedElection } from '../../../protocol/bodies/mod.ts';
 import type { controllerRequests, RequestHeader } from '../../../protocol/mod.ts';
 import type { CallOptions } from '../../../remoting/mod.ts';
@@ -9,9 +9,9 @@ import type { Server } from '../server.ts';
 type Changes = Readonly<Record<string, string>>;
 
 export interface Rates {
-  /** Over the last minute. */
+  /** The average over the last minute. */
   readonly perSecond: number;
-  /** The count since the broker's start, if that was less than a day ago. */
+  /** The count for the last day, or since the broker started if that was less than a day ago. */
   readonly lastDay: number;
 }
 
@@ -27,7 +27,6 @@ export interface Replication {
   readonly replicas: readonly ReplicaState[];
   /** Only for a replica that follows a master. */
   readonly master: string | undefined;
-  /** End of the log. */
   readonly logEnd: number;
 }
 
@@ -44,7 +43,7 @@ export interface ControllerState {
 /** The replicas of broker groups, by the name of the group. */
 export type ReplicasByGroup = BrokerReplicas['replicasInfoTable'];
 
-/** The broker's description of itself, by RocketMQ's names. */
+/** The broker's runtime info, with RocketMQ's key names. */
 export async function runtimeInfo(broker: Server): Promise<ReadonlyMap<string, string>> {
   return (await broker.ask('GET_BROKER_RUNTIME_INFO', 'read the state of a broker', {})).table;
 }
@@ -71,7 +70,7 @@ export async function findRates(
   return { perSecond: statsMinute.tps, lastDay: statsDay.sum || statsHour.sum || statsMinute.sum };
 }
 
-/** For a master, the progress of its replicas; for a replica, how far it has followed its master. */
+/** For a master, the progress of its replicas. For a replica, its own progress. */
 export async function replication(broker: Server): Promise<Replication> {
   const info = await broker.ask('GET_BROKER_HA_STATUS', 'read the replication of a broker', {});
   const { master: isMaster, haConnectionInfo, haClientRuntimeInfo } = info;
@@ -85,7 +84,7 @@ export async function replication(broker: Server): Promise<Replication> {
   };
 }
 
-/** The master lets a replica that is in sync take its place. */
+/** Makes the master hand its role over to a replica that is in sync. */
 export async function handOver(master: Server, _limits?: CallOptions, to?: number): Promise<void> {
   await master.send('HAND_OVER', 'hand over', { brokerId: to });
 }
@@ -138,8 +137,8 @@ export async function replicas(
 }
 
 /**
- * Elects a broker of the group even if it lacks messages. Without `masterEpoch` it changes nothing,
- * and returns what would happen. Only the leading controller answers.
+ * Elects a broker of the group even if that broker lacks messages. If `masterEpoch` is left out,
+ * changes nothing and returns a preview. Only the leading controller answers.
  */
 export function forceElection(
   controller: Server,

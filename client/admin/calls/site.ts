@@ -9,17 +9,17 @@ export function findStatus(broker: Server): Promise<SiteStatus | undefined> {
   return broker.find('GET_SITE_STATUS', 'read the state of a site', {});
 }
 
-/** The site of `broker`, which is in `generation`, lets the other site take over. */
+/** Makes the broker's site hand over to the other site. `generation` is its current generation. */
 export async function stepDown(broker: Server, generation: number): Promise<void> {
   await broker.send('SWITCH_SITE', 'switch over', { generation });
 }
 
-/** The site of `broker` takes over, without the messages that it has not copied. */
+/** Makes the broker's site the primary. Messages that the site has not copied yet are left behind. */
 export async function promote(broker: Server, generation: number): Promise<void> {
   await broker.send('PROMOTE_SITE', 'promote a site', { generation });
 }
 
-/** The log tails that `broker` has given up in favour of the other site's log. */
+/** The ends of the log that `broker` has dropped in order to follow the other site's log. */
 export async function listTails(broker: Server): Promise<readonly LostTail[]> {
   return (await broker.find('LIST_LOST_TAILS', 'list lost messages', {}))?.tails ?? [];
 }

@@ -1,4 +1,4 @@
-/** Reads whole tables and histories from single servers, for tools that show all of a cluster. */
+/** Reads whole tables and histories from single servers, for tools that show an entire cluster. */
 import {
   type ConsumeStats,
   consumeStatsList,
@@ -41,7 +41,7 @@ export async function electionHistory(controller: Server): Promise<ElectionHisto
   return (await controller.ask('CONTROLLER_GET_ELECTION_HISTORY', what, {})).groups;
 }
 
-/** All topics and groups of a Gantry broker. An entry that is recreated meanwhile may come twice. */
+/** All topics and groups of a Gantry broker. An entry recreated during the read may appear twice. */
 export async function* summary(broker: Server): AsyncGenerator<SummaryPage, void, void> {
   const what = 'read the summary of a broker';
   let cursor: string | undefined;
@@ -52,12 +52,10 @@ export async function* summary(broker: Server): AsyncGenerator<SummaryPage, void
   } while (cursor !== undefined);
 }
 
-/** The settings of all topics, by name. */
 export async function topics(broker: Server): Promise<Map<string, TopicConfig>> {
   return (await readTopics(broker)).configs;
 }
 
-/** The settings of all groups, by name. */
 export async function groups(broker: Server): Promise<Map<string, GroupConfig>> {
   return (await readGroups(broker)).subscriptionGroupTable;
 }
@@ -86,7 +84,7 @@ export async function lagMs(broker: Server, topic: string, group: string): Promi
   const nowMs = broker.link.clock.wallMs();
   const ages = spans.consumeTimeSpanSet.map(({ delayTime, maxTimeStamp, minTimeStamp }) => {
     if (maxTimeStamp <= 0) return 0;
-    // If the message has expired, RocketMQ subtracts -1 from the present time.
+    // For an expired message, RocketMQ reports the current time + 1. Use the oldest message instead.
     return delayTime < maxTimeStamp ? delayTime : nowMs - minTimeStamp;
   });
   return Math.max(0, ...ages);

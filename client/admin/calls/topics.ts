@@ -14,7 +14,7 @@ import { readTopics } from '../tables.ts';
 /** Attributes by name. An undefined value removes the attribute. */
 export type AttributeChanges = Readonly<Record<string, string | undefined>>;
 
-/** The wanted settings of a topic. Attributes that are not named stay unchanged. */
+/** The new settings of a topic. Attributes that are not listed stay unchanged. */
 export interface TopicUpdate extends Omit<TopicConfig, 'attributes'> {
   readonly attributes: AttributeChanges;
 }
@@ -56,7 +56,7 @@ export async function groupsOf(broker: Server, topic: string): Promise<readonly 
   return (await broker.ask('QUERY_TOPIC_CONSUME_BY_WHO', what, { topic })).groupList;
 }
 
-/** What is unread in light queues. Empty if the broker does not know the request, like RocketMQ. */
+/** The unread messages in light queues. Empty if the broker lacks this request, as RocketMQ does. */
 export async function lightBacklogs(broker: Server): Promise<readonly LightBacklog[]> {
   return (await broker.find('GET_LIGHT_BACKLOG', 'read the light queues', {}))?.backlogs ?? [];
 }

@@ -12,10 +12,13 @@ import {
 } from '../../../protocol/bodies/mod.ts';
 import { Server } from '../server.ts';
 
-/** Omitted fields keep their values. An empty subject or `otherPassword`, or a quota of 0, is removed. */
+/**
+ * Omitted fields keep their values. To remove a subject or `otherPassword`, pass an empty string. To
+ * remove a quota, pass 0.
+ */
 export type UserSettings = Omit<UserInfo, 'username' | 'bounds'>;
 
-/** With `hasPassword: false`, its `password` means nothing and may be empty. */
+/** If `hasPassword` is false, `password` is ignored and may be empty. */
 export type WholeUser = StoredUser & Pick<UserInfo, 'hasPassword'>;
 
 export async function createUser(
@@ -51,7 +54,7 @@ export async function users(broker: Server): Promise<UserInfo[]> {
   return all.map(({ password: _first, otherPassword: _second, ...shown }) => shown);
 }
 
-/** The rules replace the old ones for the same resource in the same type of policy. */
+/** The new rules replace existing rules that have the same resource and policy type. */
 export async function putRules(
   broker: Server,
   username: string,
@@ -61,7 +64,7 @@ export async function putRules(
   await broker.send('AUTH_CREATE_ACL', what, { subject }, { subject, policies });
 }
 
-/** Without a resource, deletes all rules of the user. */
+/** If no resource is given, deletes all rules of the user. */
 export async function deleteRules(
   broker: Server,
   username: string,
@@ -76,8 +79,8 @@ export async function rules(broker: Server): Promise<readonly AclInfo[]> {
 }
 
 /**
- * A user with its rules. The password is empty unless the broker tells it. RocketMQ's brokers do;
- * Gantry's tell it only to the servers' own user, if there is one.
+ * A user with its rules. The password is empty unless the broker reveals it. RocketMQ's brokers do.
+ * Gantry's brokers reveal it only to the servers' own user, if one is configured.
  */
 export async function findUser(broker: Server, username: string): Promise<WholeUser | undefined> {
   const what = `read user "${username}"`;
@@ -90,8 +93,8 @@ export async function findUser(broker: Server, username: string): Promise<WholeU
 }
 
 /**
- * Creates or changes a user, so that it has these settings and exactly these rules. Without `tenant`
- * the user stays in its tenant; an empty `tenant` takes it out.
+ * Creates or changes a user, so that it has these settings and exactly these rules. If `tenant` is left
+ * out, the user stays in its tenant. An empty `tenant` removes the user from its tenant.
  */
 export async function putUser(broker: Server, username: string, user: WholeUser): Promise<void> {
   const {
@@ -104,7 +107,7 @@ export async function putUser(broker: Server, username: string, user: WholeUser)
   const quota = Object.fromEntries(USER_QUOTAS.map((name) => [name, user.quota?.[name] ?? 0]));
   const settings = { ...given, certificateSubject, otherPassword, quota, tokenSubject };
   const before = await findUser(broker, username);
-  // A user can join a tenant only with rules that fit there.
+  // The user joins a new tenant last, because its old rules may not be allowed in that tenant.
   const joins = before !== undefined && Boolean(user.tenant) && user.tenant !== before.tenant;
   const first = joins ? { ...settings, tenant: '', isTenantAdmin: false } : settings;
   if (before === undefined) await createUser(broker, username, first);
@@ -127,7 +130,7 @@ async function replaceRules(
         ({ resource, policyType }) => resource === old.resource && policyType === old.policyType,
       ),
   );
-  // Denials are removed last, so that what is denied before and after is never briefly allowed.
+  // Deny rules are removed last, so that an action that stays denied is never briefly allowed.
   for (const { resource, policyType } of removed.toSorted(
     (one, other) => Number(one.isDenial) - Number(other.isDenial),
   )) {
@@ -136,8 +139,9 @@ async function replaceRules(
 }
 
 /**
- * Copies users with their passwords, rules and tenants, and returns their names. It leaves out users
- * whose password `from` does not tell, and Super users that the other broker has already. May be repeated.
+ * Copies users with their passwords, rules and tenants, and returns their names. Skips users whose
+ * password `from` does not reveal, and Super users that the target already has. The call may be
+ * repeated.
  */
 export async function copyUsers(
   from: Server,
@@ -159,7 +163,7 @@ export async function copyUsers(
   return copied;
 }
 
-/** Only adds tenants. A group that shares users may have newer grants, so its tenants keep theirs. */
+/** Copies only missing tenants. The target may have newer grants for the tenants that it has. */
 async function copyTenants(from: Server, to: Server): Promise<void> {
   const present = new Set((await tenants(to)).map(({ name }) => name));
   for (const tenant of await tenants(from)) {
@@ -169,12 +173,12 @@ async function copyTenants(from: Server, to: Server): Promise<void> {
   }
 }
 
-/** The other groups that this group knows, even stopped ones. RocketMQ's brokers know none. */
+/** The other broker groups that this group knows, even stopped ones. Empty for RocketMQ. */
 export async function brokerGroups(broker: Server): Promise<readonly string[]> {
   return (await findBrokerGroups(broker)) ?? [];
 }
 
-/** For two groups of one cluster: whether `to` fetches the users of `from` by itself. */
+/** Whether `to` copies the users of `from` automatically. Both must be in the same cluster. */
 export async function sharesUsers(from: Server, to: string): Promise<boolean> {
   if ((await brokerGroups(from)).length === 0) return false;
   return (await findBrokerGroups(new Server(from.link, to, from.limits))) !== undefined;
@@ -184,7 +188,7 @@ function findBrokerGroups(broker: Server): Promise<readonly string[] | undefined
   return broker.find('AUTH_LIST_BROKER_GROUPS', 'list the broker groups', {});
 }
 
-/** For a group that is gone for good. */
+/** Makes the broker forget a broker group that has been removed permanently. */
 export async function forgetBrokerGroup(broker: Server, subject: string): Promise<void> {
   await broker.send('AUTH_FORGET_BROKER_GROUP', `forget broker group "${subject}"`, { subject });
 }
@@ -194,22 +198,22 @@ export async function putTenant(broker: Server, name: string, change: TenantChan
   await broker.send('AUTH_PUT_TENANT', `save tenant "${name}"`, { subject: name }, change);
 }
 
-/** The tenant's topics and groups stay. */
+/** The tenant's topics and groups are not deleted. */
 export async function deleteTenant(broker: Server, name: string): Promise<void> {
   await broker.send('AUTH_DELETE_TENANT', `delete tenant "${name}"`, { subject: name });
 }
 
-/** RocketMQ's brokers and older Gantry brokers have no tenants. */
+/** Empty for RocketMQ's brokers and for older Gantry brokers, which have no tenants. */
 export async function tenants(broker: Server): Promise<readonly TenantInfo[]> {
   return (await broker.find('AUTH_LIST_TENANTS', 'list the tenants', {})) ?? [];
 }
 
-/** `clusterUseOf` combines the answers of all masters. */
+/** The tenants' usage on one broker. `clusterUseOf` combines the answers of all masters. */
 export async function tenantUse(broker: Server): Promise<TenantUse> {
   return (await broker.find('GET_TENANT_USE', 'read the use of the tenants', {})) ?? new Map();
 }
 
-/** Without actions, removes the grant. */
+/** If `actions` is empty, removes the grant. */
 export async function putGrant(broker: Server, { actions, tenant, topic }: Grant): Promise<void> {
   const header = { subject: tenant, resource: topic, actions: actions.join(',') || undefined };
   await broker.send('AUTH_PUT_GRANT', `change the grant of "${topic}"`, header);

@@ -40,7 +40,7 @@ interface Parts {
   readonly audit: Audit;
 }
 
-/** `parts` is called only when a route runs, so the table can be described without a server. */
+/** `parts` is called only when a route runs, so the routes can be listed without a server. */
 export function allRoutes(parts: () => Parts): readonly Route[] {
   const ofJob = { role: 'operator', input: strict({ id: name }), answer: job } as const;
   return [
@@ -96,7 +96,8 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
     run: async (call, input) => {
       const shown = Object.entries(input).filter(([field]) => !secrets.includes(field));
       const audited = Object.fromEntries(shown);
-      // A plan and its `apply` see the brokers of one reading, even if one falls silent or is back.
+      // A plan and its `apply` use the same list of brokers, even if a broker fails or returns
+      // meanwhile.
       let { topology } = call.collector;
       const connection = withKnownBrokers(call.connection, () => topology);
       const summaries = call.summaries.withBrokersOf(connection);
@@ -114,7 +115,8 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
       const check = ({ person }: Call): void => {
         authorize(person, row, audited);
         for (const topic of first.topics ?? []) authorize(person, row, { topic });
-        // The plan runs with the rights of its preview.
+        // The roles must be unchanged, because the plan runs with the rights that it was previewed
+        // with.
         if (rolesOf(person) === rolesOf(call.person)) return;
         throw new ApiError('PreviewExpired', 'Your roles have changed: ask for a new preview');
       };
@@ -127,7 +129,7 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
   });
 }
 
-/** Ignores granted topics; otherwise another tenant could end all previews by changing a grant. */
+/** Ignores granted topics. Otherwise another tenant could invalidate previews by changing a grant. */
 function rolesOf({ grants }: Call['person']): string {
   return JSON.stringify(grants.map(({ received: _received, ...role }) => role));
 }

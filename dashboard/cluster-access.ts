@@ -1,7 +1,7 @@
 /**
- * The only holder of the dashboard's own connection, which has all rights. The collector, the tenants
- * and the summaries keep it private. A route or job gets a connection that names its person
- * (ADR 39).
+ * Owns the dashboard's own connection, which has all rights. The collector, the tenants and the
+ * summaries use that connection but never expose it. A route or job gets a connection that acts for the
+ * logged-in person (ADR 39).
  */
 import { type Connection, connect, Surveyor } from '../admin/mod.ts';
 import type { Credentials } from '../client/mod.ts';
@@ -24,7 +24,7 @@ export interface ClusterAccess {
   close(): Promise<void>;
 }
 
-/** Resolves after the first reading of the cluster. Throws if a file is wrong. */
+/** Resolves after the first survey of the cluster. Throws if a configured file is invalid. */
 export async function openCluster(
   machine: Runtime,
   config: DashboardConfig,

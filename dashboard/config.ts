@@ -148,7 +148,7 @@ export function hasLogin(config: DashboardConfig): boolean {
   return config.adminPasswordPath !== '' || config.accountsPath !== '' || config.oidcIssuer !== '';
 }
 
-/** The dashboard only calls servers, so it has no options for the server side of TLS. */
+/** The TLS settings for calling servers. The dashboard has no options for the server side. */
 export function tlsSettingsOf(config: DashboardConfig): ConfigOf<typeof tlsOptions> {
   return {
     ...config,

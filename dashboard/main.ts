@@ -28,12 +28,12 @@ export interface DashboardFiles {
 export interface RunningDashboard extends AsyncDisposable {
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** The dashboard serves even if the cluster is down, because then it is needed most. */
+  /** Ready even if the cluster is down, because that is when the dashboard is needed most. */
   ready(): boolean;
   close(): Promise<void>;
 }
 
-/** Resolves when the dashboard listens. */
+/** Resolves when the dashboard is listening. */
 export async function startDashboard(
   runtime: Runtime,
   config: DashboardConfig,
@@ -79,7 +79,7 @@ export async function startDashboard(
   }
 }
 
-/** Throws if a file is wrong. */
+/** Throws if a configured file is invalid. */
 export function makeParts(runtime: Runtime, config: DashboardConfig) {
   const accounts = new Accounts(runtime, config);
   const sessions = new Sessions(runtime, accounts);

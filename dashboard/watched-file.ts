@@ -1,6 +1,6 @@
 /**
- * The parsed contents of a file that may change, such as a mounted Secret. It is read again when it
- * is used, at most every few seconds. If it has become wrong, the last good contents stay.
+ * The parsed contents of a file that may change, such as a mounted Secret. The file is read again on
+ * use, at most every few seconds. If it has become invalid, the last valid contents are kept.
  */
 import { ConfigError, decodeFile } from '../config/mod.ts';
 import { DiskError, type Runtime, readBytes, SampledWarning } from '../runtime/mod.ts';
@@ -9,7 +9,7 @@ const RELOAD_MS = 2000;
 
 type Machine = Pick<Runtime, 'clock' | 'disk' | 'log'>;
 
-/** Thrown by a parser. The message says what is wrong, and never repeats a password. */
+/** Thrown by a parser. The message says what is wrong, and never quotes a password. */
 export class WrongContents extends Error {}
 
 export class WatchedFile<T> {
@@ -21,7 +21,7 @@ export class WatchedFile<T> {
   #value: T;
   #readMs: number;
 
-  /** Throws a `ConfigError` if the file is missing or wrong. */
+  /** Throws a `ConfigError` if the file is missing or invalid. */
   constructor(machine: Machine, path: string, parse: (text: string) => T) {
     this.#machine = machine;
     this.#path = path;
@@ -58,12 +58,11 @@ export class WatchedFile<T> {
   }
 }
 
-/** A file with one secret. */
 export function watchSecret(machine: Machine, path: string): WatchedFile<string> {
   return new WatchedFile(machine, path, parseSecret);
 }
 
-/** The line end that editors add is not part of a secret. */
+/** Removes the trailing line break that editors add. */
 export function parseSecret(text: string): string {
   if (text.trim() === '') throw new WrongContents('the file is empty');
   return text.replace(/\r?\n$/, '');

@@ -1,6 +1,6 @@
 /**
- * An action changes the cluster in two steps. `plan` changes nothing, and says what would happen.
- * If the person confirms, the server runs the `apply` of that plan, which never leaves the server.
+ * An action changes the cluster in two steps. `plan` changes nothing, and describes what would happen.
+ * If the person confirms, the server runs that plan's `apply`. The plan itself never leaves the server.
  */
 import type { TObject } from 'typebox';
 import type { Finding } from '../../admin/mod.ts';
@@ -27,11 +27,11 @@ export interface Progress {
 export interface Plan {
   readonly notes?: readonly Finding[];
   readonly changes?: readonly Change[];
-  /** The command that does the same. */
+  /** The equivalent `gantry admin` command. */
   readonly command: string;
-  /** The operator would undo the action, so it is not applied. `spec` says what to write instead. */
+  /** Set if the operator would undo the action, which is then refused. `spec` is the manifest to use. */
   readonly managed?: { readonly object: ManagedObject | undefined; readonly spec?: object };
-  /** The action's topics, if they are not in its input. They are checked like `topic`. */
+  /** The action's topics, if its input does not name them. Access is checked as for `topic`. */
   readonly topics?: readonly string[];
   readonly apply: (progress: Progress) => Promise<Outcome | undefined> | Promise<void>;
 }
@@ -42,10 +42,10 @@ interface ActionRow<Input extends TObject> {
   readonly isClusterWide?: true;
   readonly isForTenants?: true;
   readonly granted?: TopicUse;
-  /** The action needs only one broker group, so other groups may be silent. */
+  /** The action needs only one broker group, so it works even if other groups are unreachable. */
   readonly isLocal?: true;
   readonly input: Input;
-  /** Fields that the audit leaves out. */
+  /** Input fields that are left out of the audit log. */
   readonly secrets?: readonly (keyof Shape<Input>)[];
   readonly plan: (call: Call, input: Shape<Input>) => Plan | Promise<Plan>;
 }
@@ -66,7 +66,7 @@ export function changeOf(name: string, before: Value, after: Value): Change {
   return { name, before: show(before), after: show(after), difference: null };
 }
 
-/** One row for each given setting that differs from its value in any of `present`. */
+/** Lists the wanted settings that differ from their current value in any item of `present`. */
 export function changesOf<Key extends string>(
   present: readonly Readonly<Partial<Record<Key, Value>>>[],
   wanted: Readonly<Partial<Record<Key, Value>>>,

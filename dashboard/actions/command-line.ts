@@ -1,10 +1,10 @@
-/** Writes `gantry admin` commands that can be pasted into a POSIX shell, whatever names they hold. */
+/** Formats `gantry admin` commands, quoted so that they can be pasted safely into a POSIX shell. */
 
 type Value = string | number | boolean | readonly string[] | undefined;
 
 /**
- * `command` is the words after `gantry admin`. An option with a list is repeated, and a false option is
- * written `--no-name`.
+ * `command` holds the words after `gantry admin`. An option whose value is a list is repeated, and a
+ * false option is written as `--no-name`.
  */
 export function commandLine(
   command: string,

@@ -1,10 +1,10 @@
-/** Failed messages wait for their retry outside of the group's topics, where no action reaches them. */
+/** Warns about failed messages that wait for a retry in a delay queue, where no action affects them. */
 import type { Finding } from '../../admin/mod.ts';
 import { retryTopic } from '../../protocol/mod.ts';
 import type { Summaries } from '../routes/summaries.ts';
 import { note } from './notes.ts';
 
-/** The limit for each delay level. A preview must not wait for delayed messages of other topics. */
+/** Maximum messages to read per delay level, so that other topics do not slow the preview down. */
 const READS_MAX = 2000;
 
 export async function noteDelayedRetries(summaries: Summaries, group: string): Promise<Finding[]> {

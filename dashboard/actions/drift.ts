@@ -1,12 +1,13 @@
 /**
- * Compares a preview with the plan at its confirmation. On a busy cluster the counts always differ
- * a little, so only a new warning, a much larger count or a broker that is back stops the action.
+ * Checks that a preview is still valid when it is confirmed. On a busy cluster, the counts always
+ * change a little. So the action is stopped only by a new warning, a much larger count, or a broker
+ * that is reachable again.
  */
 import type { Finding } from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import type { Plan } from './action.ts';
 
-/** A count that was not zero may double, and grow by this number on top. */
+/** A nonzero count may grow to twice its value plus this number. */
 const GROWTH_MAX = 100;
 
 export function requireAsPreviewed(previewed: Plan, now: Plan): void {

@@ -1,4 +1,4 @@
-/** Opens a topic to the users of another tenant, and closes it. */
+/** Grants another tenant access to a topic, and revokes that access. */
 import { GRANT_ACTIONS, ownsName } from '../../access/mod.ts';
 import { changeUsers } from '../../admin/mod.ts';
 import type { Grant } from '../../protocol/bodies/mod.ts';

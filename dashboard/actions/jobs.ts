@@ -1,10 +1,10 @@
 /**
- * Keeps plans until they are confirmed, and runs confirmed ones as jobs. A plan belongs to the
- * person who asked for it, and runs once, unless the cluster has changed too much since. A job
- * goes on when its browser is closed.
+ * Keeps plans until they are confirmed, and runs confirmed plans as jobs. A plan belongs to the person
+ * who asked for it. It runs at most once, and not at all if the cluster has changed too much since the
+ * preview. A job continues if the browser is closed.
  *
- * Bounds, for each person: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond them that person's oldest
- * plan, or oldest job that has ended, is dropped.
+ * Bounds, for each person: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond these limits, the person's
+ * oldest plan or oldest finished job is dropped.
  */
 import { formatYaml } from '../../config/yaml/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
@@ -21,7 +21,7 @@ import { note } from './notes.ts';
 const PLAN_MS = 600_000;
 const PLANS_MAX = 50;
 const JOBS_MAX = 100;
-/** A confirmation waits this long for its job, and a job for the lists to show its change. */
+/** How long a confirmation waits for its job, and a job waits until the lists show its change. */
 const WAIT_MS = 2000;
 
 type JobView = Shape<typeof answers.job>;
@@ -35,7 +35,7 @@ export interface Intent {
   readonly isLocal: boolean;
   /** Throws if the person has lost the role since the preview. */
   readonly authorize: (call: Call) => void;
-  /** The plan for the cluster as it is now. */
+  /** Computes the plan again, for the current state of the cluster. */
   readonly replan: () => Promise<Plan>;
 }
 
@@ -68,7 +68,7 @@ export class Jobs {
     return { id, notes, changes, command, manifest: null };
   }
 
-  /** A second confirmation returns the job of the first confirmation. */
+  /** Starts the job. Confirming the same plan again returns the existing job. */
   async confirm(call: Call, id: string): Promise<JobView> {
     if (this.#jobs.has(id)) return this.require(call, id);
     const found = this.#plans.get(id);

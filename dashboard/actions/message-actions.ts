@@ -1,4 +1,4 @@
-/** Sends, resends, redelivers and recalls messages, and has transactions checked. */
+/** Sends, resends, redelivers and recalls messages, and triggers transaction checks. */
 
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
@@ -13,7 +13,7 @@ import { action, type Progress } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
 
-/** A longer body is not written into the command. */
+/** A longer body is left out of the command that the preview shows. */
 const COMMAND_BODY_MAX = 500;
 const time = whole(0, 2 ** 47);
 const ids = list(name, { minItems: 1, maxItems: 200 });
@@ -111,7 +111,7 @@ export const messageActions = {
         chosen ? { ids: chosen } : filter,
       );
       requireTopics(call, preview.topics, 'Pub');
-      // The resend searches these topics for the original, and for an earlier copy.
+      // Needs read access, because the resend searches these topics for originals and earlier copies.
       requireTopics(call, preview.topics, 'Get');
       const flags = { topic, from: isoOf(from), to: isoOf(to) };
       const all = Object.values(flags).every((value) => value === undefined) || undefined;
@@ -216,7 +216,7 @@ async function resend({ connection }: Call, preview: admin.ResendPreview, progre
   return { notes: [note('resent', counts), ...refusals] };
 }
 
-/** For topics that are not in a field of the input. */
+/** Checks the person's rights on topics that the input does not name. */
 function requireTopics({ person }: Call, topics: readonly string[], use?: TopicUse): void {
   const other = topics.find((topic) => !person.mayUse('operator', topic, use));
   if (other === undefined) return;

@@ -1,4 +1,4 @@
-/** The sentences of previews and results. */
+/** The texts that previews and results show. */
 import { type Facts, type Finding, type FindingRow, findingOf } from '../../admin/mod.ts';
 
 const info = (summary: string, advice = '') => ({ severity: 'info', summary, advice }) as const;

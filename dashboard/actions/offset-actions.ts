@@ -1,4 +1,4 @@
-/** Moves the offsets of a consumer group, and back again. */
+/** Resets the offsets of a consumer group, and undoes such a reset. */
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
@@ -10,9 +10,9 @@ import { commandLine } from './command-line.ts';
 import { noteDelayedRetries } from './delayed-retries.ts';
 import { note } from './notes.ts';
 
-/** With these verdicts a member is busy with a message that it does not finish. */
+/** The verdicts that mean that a member is stuck on a message. */
 const STUCK: readonly admin.VerdictKind[] = ['memberHangs', 'orderBlocked', 'messageHoldsOffset'];
-/** A Java member stops pulling a queue beyond this many messages, and a reset reaches it only by a pull. */
+/** A Java member that holds more messages of a queue stops pulling, so a reset does not reach it. */
 const HELD_MAX = 1000;
 
 export const offsetActions = {
@@ -29,7 +29,7 @@ export const offsetActions = {
       const place = typeof to === 'number' ? new Date(to) : to;
       const read = () => admin.previewOffsetReset(call.connection, { group, topic, to: place });
       const text = typeof place === 'string' ? place : place.toISOString();
-      // Like the command, the action looks the position up when it runs: the end of a queue moves.
+      // The position is looked up again when the action runs, as in the CLI: the end of a queue moves.
       return planOfMoves(
         call,
         await read(),
@@ -112,7 +112,7 @@ async function planOfMoves(
     changes: effects.map(({ change }) => change),
     command,
     apply: async ({ offerUndo }) => {
-      // The group may have moved on since the preview, and an undo must restore the newer offsets.
+      // Reads the offsets again for the undo, because the group may have advanced since the preview.
       const now = await admin.previewOffsetReset(connection, { group, topic, to: 'first' });
       const reset = { ...(await readAgain()), onMasters: now.onMasters };
       const offsets = now.moves.map(
@@ -130,7 +130,7 @@ async function planOfMoves(
   };
 }
 
-/** For a group without an offset, all stored messages count as unread. */
+/** The effect of a reset on one queue. If the group has no offset, all messages count as unread. */
 function effectOf(move: admin.OffsetMove, offsetMin: number) {
   const { inFlight, offsetAfter, offsetBefore } = move;
   const distance = offsetAfter - Math.max(offsetBefore ?? 0, offsetMin);
@@ -147,7 +147,7 @@ function effectOf(move: admin.OffsetMove, offsetMin: number) {
   };
 }
 
-/** The messages that the reset does not affect. */
+/** Notes about the messages that the reset does not affect. */
 function limitsOf({ queues, verdicts }: admin.Diagnosis, topic: string): admin.Finding[] {
   const retries = queues.filter(
     (one) => one.lag > 0 && one.topic !== topic && isRetryTopic(one.topic),

@@ -126,7 +126,7 @@ export const topicActions = {
       const inQueues = (await admin.describeQueues(connection, topic))
         .filter(({ brokerName }) => brokerNames.includes(brokerName))
         .reduce((sum, queue) => sum + queue.messages, 0);
-      // Only the row counts messages in queues that were removed from the topic. These are deleted too.
+      // Also uses the survey's count, which includes removed queues. Their messages are deleted too.
       const isWhole = row?.brokerNames.every((one) => brokerNames.includes(one)) === true;
       const messages = Math.max(inQueues, (isWhole && row.messages) || 0);
       const groups = (row?.groups ?? [])

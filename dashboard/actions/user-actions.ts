@@ -15,7 +15,7 @@ const ruleFields = { user: name, resource: name, isDefault: optional(flag) };
 const ACTIONS = ['Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List', 'All'] as const;
 const PASSWORD_FILE = 'password.txt';
 
-/** In a change, an empty text removes the setting. */
+/** In an update, an empty string removes the setting. */
 const settingFields = {
   password: optional(password),
   type: optional(oneOf('Normal', 'Super')),
@@ -145,7 +145,7 @@ export const userActions = {
   }),
 };
 
-/** The name of a new user tells its tenant, unless an admin of the cluster creates it. */
+/** Derives a new user's tenant from the name's prefix. Only a cluster admin may choose freely. */
 function requireTenantOfNew({ person, tenants }: Call, user: string, wanted: string | undefined) {
   if (person.hasEverywhere('admin')) return wanted || undefined;
   const own = person.tenantsOf('admin').filter((one) => one === (wanted ?? one));

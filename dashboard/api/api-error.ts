@@ -1,4 +1,4 @@
-/** The errors of the HTTP API. An answer has the status of its code, and `{code, message}` as body. */
+/** The errors of the HTTP API. The code determines the HTTP status. The body is `{code, message}`. */
 
 import { AdminError, isTopicMissing } from '../../admin/mod.ts';
 import { Failure, NetworkError, RemoteRefusal } from '../../client/mod.ts';
@@ -14,7 +14,7 @@ export const STATUS_OF_CODE = {
   NotFound: 404,
   /** The state of the cluster does not allow the request. */
   Conflict: 409,
-  /** The operator manages the subject of the request. */
+  /** The Kubernetes operator manages the object that the request would change. */
   Managed: 409,
   PreviewExpired: 410,
   TooManyLogins: 429,
@@ -37,7 +37,7 @@ export class ApiError extends Error {
   }
 }
 
-/** An error of an unknown class is contained as a bug in `work`, and its message stays in the log. */
+/** Converts any error. An unknown error is reported as a bug, and only the log gets its message. */
 export function apiErrorOf({ internalErrors }: Runtime, work: string, error: unknown): ApiError {
   if (error instanceof ApiError) return error;
   const code = findCode(error);
@@ -58,7 +58,7 @@ function findCode(error: unknown): ApiErrorCode | undefined {
     return /NotFound$|NotInTopic$/.test(error.code) ? 'NotFound' : 'Conflict';
   }
   if (error instanceof Failure) return error.name.endsWith('NotFound') ? 'NotFound' : 'BadRequest';
-  // This is how the HTTP library refuses a body that is too long or is not JSON.
+  // The HTTP library sets `statusCode` when it refuses a body that is too long or is not JSON.
   const { statusCode = 500 } = error instanceof Error ? (error as { statusCode?: number }) : {};
   return statusCode < 500 ? 'BadRequest' : undefined;
 }

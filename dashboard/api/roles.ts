@@ -1,13 +1,13 @@
 /**
- * The roles, lowest first. A viewer sees everything but message bodies; a reader sees bodies too. An
- * operator changes topics, groups and messages; an admin also changes brokers and their users.
+ * The roles, lowest first. A viewer sees everything except message bodies, and a reader sees bodies
+ * too. An operator changes topics, groups and messages. An admin also changes brokers and their users.
  */
 
 export const ROLES = ['viewer', 'reader', 'operator', 'admin'] as const;
 
 export type Role = (typeof ROLES)[number];
 
-/** What a person does with a topic that was granted to their tenant: read, consume or send. */
+/** The ways to use a topic that was granted to the person's tenant: read, consume or send. */
 export type TopicUse = 'Get' | 'Sub' | 'Pub';
 
 export interface GrantedTopic {
@@ -15,7 +15,7 @@ export interface GrantedTopic {
   readonly actions: readonly string[];
 }
 
-/** Whoever may consume a topic may also read it. */
+/** Whether a grant allows the use. The right to consume a topic includes the right to read it. */
 export function allowsUse({ actions }: GrantedTopic, use: TopicUse): boolean {
   return actions.includes(use) || (use === 'Get' && actions.includes('Sub'));
 }

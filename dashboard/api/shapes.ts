@@ -1,4 +1,4 @@
-/** Short forms for JSON schemas. One schema gives a check, a type and a part of the OpenAPI document. */
+/** Shorthands for JSON schemas. Each schema provides validation, a type and OpenAPI documentation. */
 import Type, { type TProperties, type TSchema } from 'typebox';
 import Value from 'typebox/value';
 
@@ -32,7 +32,7 @@ export function described<T extends TSchema>(schema: T, description: string): T 
   }) as T;
 }
 
-/** An object without other members, for input. */
+/** An object schema that refuses unknown properties, for input. */
 export function strict<T extends TProperties>(properties: T) {
   return Type.Object(properties, { additionalProperties: false });
 }
@@ -42,8 +42,8 @@ export function dictionary<T extends TSchema>(value: T) {
 }
 
 /**
- * What is wrong with a value, and what would be right. Never repeats the value. With `hasSecrets` it
- * repeats no unknown key either, because a typing mistake can put a password into a key.
+ * Explains why a value does not match the schema, without quoting the value. If `hasSecrets` is set,
+ * unknown keys are not quoted either, because a typo can put a password into a key.
  */
 export function findMismatch(
   schema: TSchema,
@@ -69,5 +69,4 @@ export type DeepReadonly<T> = T extends object
   ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
   : T;
 
-/** The type of the values of a schema. */
 export type Shape<T extends TSchema> = DeepReadonly<Type.Static<T>>;

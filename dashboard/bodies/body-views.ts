@@ -9,7 +9,7 @@ const LINE_BYTES = 16;
 const INDENT_MAX = 24;
 const JSON_TOKENS = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
-/** Each returns undefined for bytes of another format. The first decoder that fits is the default. */
+/** Each decoder returns undefined for another format. The first one that matches is the default. */
 const DECODERS = {
   json: (bytes: Buffer, isCut: boolean) => (isCut ? undefined : printJson(bytes)),
   text: (bytes: Buffer, isCut: boolean) => decodeText(bytes, 'utf-8', isCut),
@@ -47,13 +47,13 @@ export function viewOf(body: Buffer, wanted?: BodyFormat): BodyView {
   return { ...view, formats: views.map(({ format }) => format), isCut };
 }
 
-/** Text has line breaks, tabs and the escapes of terminals, but no other control characters. */
+/** Returns undefined if there are control characters other than line breaks, tabs and escapes. */
 export function decodeText(bytes: Buffer, encoding: string, isCut = false): string | undefined {
   if (bytes.some((byte) => byte < 0x20 && byte !== 0x1b && (byte < 0x09 || byte > 0x0d))) {
     return undefined;
   }
   try {
-    // With `stream`, a character that was cut in half is no error.
+    // The option `stream` tolerates a character that is cut off at the end.
     const decoder = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
     return decoder.decode(bytes, { stream: isCut });
   } catch {
@@ -61,7 +61,7 @@ export function decodeText(bytes: Buffer, encoding: string, isCut = false): stri
   }
 }
 
-/** Only the spaces between tokens change, so that long numbers stay exact. */
+/** Reformats JSON by changing only the white space, so that long numbers stay exact. */
 function printJson(bytes: Buffer): string | undefined {
   const text = isUtf8(bytes) ? bytes.toString().trim() : '';
   if (!/^[[{]/.test(text) || !isJson(text)) return undefined;

@@ -1,7 +1,7 @@
-/** Reads bytes whose format is only guessed. Nothing is allocated for a length that the bytes lack. */
+/** Reads bytes in a guessed format. Lengths are checked against the input before any allocation. */
 import { isUtf8 } from 'node:buffer';
 
-/** The bytes do not have the format. */
+/** Thrown if the bytes are not in the guessed format. */
 export class OtherFormat extends Error {}
 
 export class ByteReader {
@@ -27,7 +27,7 @@ export class ByteReader {
   }
 }
 
-/** Undefined unless `print` reads exactly all bytes. */
+/** Returns undefined unless `print` consumes exactly all bytes. */
 export function printAll(bytes: Buffer, print: (reader: ByteReader) => string): string | undefined {
   const reader = new ByteReader(bytes);
   try {
@@ -39,7 +39,7 @@ export function printAll(bytes: Buffer, print: (reader: ByteReader) => string): 
   }
 }
 
-/** A string in quotes, or else hexadecimal digits. */
+/** Prints valid UTF-8 as a quoted string, and other bytes in hexadecimal. */
 export function printBytes(bytes: Buffer): string {
   return isUtf8(bytes) ? JSON.stringify(bytes.toString()) : `0x${bytes.toString('hex')}`;
 }

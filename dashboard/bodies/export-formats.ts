@@ -57,7 +57,8 @@ function recordOf(message: ReceivedMessage) {
 function cellOf(value: string | number | object): string {
   if (typeof value === 'number') return String(value);
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  // Where `;` separates cells, a spreadsheet does not see our quotes, and starts cells inside ours.
+  // Also guards formulas after `;`, tabs and line breaks: a spreadsheet that splits on `;` ignores our
+  // quotes and starts a new cell there.
   const guarded = text.replace(/([;\t\n\r])(?=[\s"]{0,64}[=+\-@])/g, "$1'");
   return `"${(FORMULA.test(guarded) ? `'${guarded}` : guarded).replaceAll('"', '""')}"`;
 }

@@ -1,4 +1,4 @@
-/** Prints Protocol Buffers without a schema: each field by its number. */
+/** Prints Protocol Buffers without a schema, showing each field by its number. */
 import { isUtf8 } from 'node:buffer';
 import { type ByteReader, OtherFormat, printAll, printBytes } from './byte-reader.ts';
 

@@ -10,7 +10,7 @@ import { authorize } from '../routes/authorize.ts';
 import type { Call, CallOf, Download, Route } from '../routes/route.ts';
 import type { Gate } from './gate.ts';
 
-/** A stream of events ends after this time, so that its browser must show its login again. */
+/** An event stream ends after this time, so that the login is checked again on reconnecting. */
 const EVENTS_MS = 30_000;
 
 export interface ApiParts {
@@ -25,7 +25,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const people = new WeakMap<FastifyRequest, Person>();
 
-/** Who has sent a request, if that has been checked. */
+/** The person who sent the request, if the login has already been checked. */
 export function findSender(request: FastifyRequest): Person | undefined {
   return people.get(request);
 }
@@ -96,17 +96,17 @@ function send(reply: FastifyReply, { contentType, fileName, body }: Download, ru
     timer?.cancel();
     stopper.abort();
   });
-  // nginx would otherwise hold events back.
+  // Otherwise nginx would buffer the events.
   reply.header('x-accel-buffering', 'no');
   const parts = body(stopper.signal);
   async function* contained(): AsyncGenerator<string> {
     try {
       yield* parts;
     } catch (error) {
-      // A browser that leaves ends the stream with an error.
+      // If the browser has disconnected, the error is expected.
       if (reply.raw.destroyed) return;
       const failure = apiErrorOf(runtime, `GET ${reply.request.routeOptions.url ?? ''}`, error);
-      // The connection is broken off, so that nobody takes a part of a file for all of it.
+      // Aborts the connection, so that a partial download does not look like a complete file.
       if (fileName !== undefined) throw failure;
       yield `event: failure\ndata: ${JSON.stringify({ code: failure.code, message: failure.message })}\n\n`;
     }

@@ -1,7 +1,7 @@
 /**
- * The address of the person behind proxies. Each proxy appends the address of its peer to
- * `X-Forwarded-For`, and a browser can write anything before that. So the list is read from its end,
- * and only as long as a trusted proxy has written the entry.
+ * Finds the client's IP address behind proxies. Each proxy appends the address of its peer to
+ * `X-Forwarded-For`, but a browser can put anything before those entries. So the list is read from the
+ * end, and only as far as trusted proxies have written it.
  */
 import { type AddressRange, isInRanges } from '../../access/mod.ts';
 import { findIp, formatIp } from '../../protocol/mod.ts';
@@ -14,7 +14,7 @@ const NOT_LISTED =
 const NO_PERSON =
   'X-Forwarded-For names nobody behind this peer of trustedProxies: if it is your proxy, let it set that header';
 
-/** With a `warning`, the address may belong to a proxy, and all people then share it. */
+/** If the result has a `warning`, the address may be a proxy's, which all people then share. */
 export function clientAddressOf(
   peer: string,
   forwardedFor: string,

@@ -1,6 +1,7 @@
 /**
- * Decides who sends a request. Without a login everybody is an admin, so the gate then refuses pages of
- * other sites that reach the loopback port through the browser, under any host name.
+ * Identifies who sends a request. If no login is configured, everybody is an admin. The gate then
+ * refuses pages of other sites that try to reach the loopback port through the browser, whatever host
+ * name they use.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type AddressRange, listOf, parseRange } from '../../access/mod.ts';
@@ -13,11 +14,11 @@ import { isLoopback } from '../loopback.ts';
 import { clientAddressOf } from './client-address.ts';
 
 const LOCAL_PERSON = new Person('local', [{ role: 'admin' }]);
-/** The log names at most this many proxies that hide the addresses of people, each once. */
+/** Maximum number of proxies that are logged (once each) for hiding the addresses of clients. */
 const NAMED_PROXIES_MAX = 20;
 
 export class Gate {
-  /** The path below which the dashboard is served, without a last slash. */
+  /** The path prefix of the dashboard, without a trailing slash. */
   readonly prefix: string;
   readonly #config: DashboardConfig;
   readonly #closings = new WeakMap<FastifyRequest['socket'], AbortController>();
@@ -57,7 +58,7 @@ export class Gate {
     }
   }
 
-  /** By the cookie of a session, or by HTTP Basic. Throws if a password is wrong. */
+  /** Identifies the person by session cookie or HTTP Basic. Throws if the password is wrong. */
   async findPerson(request: FastifyRequest): Promise<Person | undefined> {
     if (!hasLogin(this.#config)) return LOCAL_PERSON;
     const person = this.#sessions.findPerson(request.cookies[cookieName(request)]);
@@ -67,7 +68,7 @@ export class Gate {
     return this.#sessions.findPersonOf(await this.requirePassword(request, name, rest.join(':')));
   }
 
-  /** Rejects with an `ApiError` if the password is wrong or was not checked. */
+  /** Rejects with an `ApiError` if the password is wrong, or if the check was refused. */
   requirePassword(request: FastifyRequest, name: string, password: string): Promise<Proof> {
     const { socket } = request;
     const closing = this.#closings.get(socket) ?? new AbortController();
@@ -77,7 +78,7 @@ export class Gate {
     return this.#sessions.requirePassword(name, password, this.clientOf(request), closing.signal);
   }
 
-  /** The IP address of the sender, for the audit and the limit on wrong passwords. */
+  /** The sender's IP address, for the audit log and for limiting wrong passwords. */
   clientOf({ headers, socket }: FastifyRequest): string {
     const peer = socket.remoteAddress ?? '';
     const forwardedFor = headers['x-forwarded-for']?.toString() ?? '';
@@ -101,7 +102,7 @@ export class Gate {
     reply.clearCookie(cookieName(request), this.cookieOptions(request));
   }
 
-  /** A forwarded port on localhost has neither the TLS nor the path of the public address. */
+  /** Adapts the cookie to a port forwarded to localhost, which lacks the public URL's TLS and path. */
   cookieOptions({ hostname, host, protocol }: FastifyRequest) {
     const isPublic = host === this.#publicUrl?.host || !isLoopback(hostname);
     return {
@@ -113,7 +114,7 @@ export class Gate {
   }
 }
 
-/** Browsers share cookies between the ports of a host. */
+/** The name includes the port, because browsers share cookies between the ports of a host. */
 function cookieName({ port }: FastifyRequest): string {
   return `gantry-session-${port ?? ''}`;
 }

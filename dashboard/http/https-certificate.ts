@@ -1,4 +1,4 @@
-/** The certificate of the HTTPS port. New connections use changed files. */
+/** The certificate of the HTTPS port. If its files change, new connections use the new certificate. */
 import type { Server } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import { type Runtime, TlsError } from '../../runtime/mod.ts';
@@ -13,7 +13,7 @@ export class HttpsCertificate {
   readonly #certificate: WatchedFile<string>;
   readonly #key: WatchedFile<string>;
 
-  /** Throws if the files are wrong. */
+  /** Throws if the certificate or key file is invalid. */
   constructor(runtime: Runtime, { httpsCertPath, httpsKeyPath }: DashboardConfig) {
     this.#runtime = runtime;
     this.#certificate = watchSecret(runtime, httpsCertPath);

@@ -15,10 +15,10 @@ import { loginInput } from '../routes/open-api.ts';
 import type { Gate } from './gate.ts';
 
 const ATTEMPT_COOKIE = 'gantry-login';
-/** Why the last login failed. Not in the address, or a link could put any text on the page. */
+/** Holds why the last login failed. In the URL, any link could put its own text on the page. */
 const FAILURE_COOKIE = 'gantry-login-failure';
 const ATTEMPT_SECONDS = 600;
-/** The part of the page's address after `#`. */
+/** Matches the part of the page's URL after `#`. */
 const VIEW = /^\/[\x21-\x7e]{0,1000}$/;
 
 export interface LoginParts {

@@ -1,4 +1,4 @@
-/** Serves the few files of the page from memory. No address of a request reaches the disk. */
+/** Serves the page's few files from memory. A request's path is never used to access the disk. */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import type { FastifyInstance } from 'fastify';

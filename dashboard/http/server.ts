@@ -1,4 +1,4 @@
-/** The HTTP server: its limits, the headers of every answer, and what becomes of errors. */
+/** The HTTP server: its limits, the headers of every answer, and error handling. */
 import type { Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import cookies from '@fastify/cookie';
@@ -18,7 +18,7 @@ import type { HttpsCertificate } from './https-certificate.ts';
 import { addLoginRoutes, type LoginParts } from './login-routes.ts';
 import { addPageFiles } from './page-files.ts';
 
-/** Scripts, styles and requests come only from the dashboard itself, and no script may write HTML. */
+/** The Content Security Policy: only the dashboard's own origin, and no script may write HTML. */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -58,7 +58,7 @@ export interface ServerParts extends ApiParts, LoginParts {
 export async function createServer(parts: ServerParts): Promise<FastifyInstance> {
   const { certificate, gate, metrics, routes, runtime, version } = parts;
   const { prefix } = gate;
-  // The cursor of a topic with thousands of queues is long.
+  // Allows long URLs, because the cursor of a topic with thousands of queues is long.
   const limits = { maxHeaderSize: 65_536 };
   const server = fastify({
     ...(certificate ? { https: { ...limits, ...certificate.pem } } : { http: limits }),
@@ -70,7 +70,7 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
       compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas },
     },
     routerOptions: { maxParamLength: 1200 },
-    // A proxy in front may have removed the prefix already.
+    // A reverse proxy may have removed the prefix already.
     rewriteUrl: ({ url = '/' }) => (url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : url),
   }) as unknown as FastifyInstance;
   server.server.maxConnections = CONNECTIONS_MAX;
@@ -99,7 +99,7 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
   return server;
 }
 
-/** Returns the address with the actual port. */
+/** Starts listening, and returns the address with the actual port. */
 export async function listen(server: FastifyInstance, { host, port }: Address): Promise<Address> {
   try {
     await server.listen({ host, port });
@@ -112,7 +112,7 @@ export async function listen(server: FastifyInstance, { host, port }: Address): 
   return { host, port: (server.server.address() as AddressInfo).port };
 }
 
-/** Routes check their input themselves, so the compilers of Fastify are not shipped. */
+/** Replaces Fastify's schema compilers, which are not shipped: routes validate their own input. */
 function noSchemas(): never {
   throw new AssertionError('no route gives Fastify a schema');
 }

@@ -1,4 +1,4 @@
-/** The accounts with passwords, and the roles for the claims of an OIDC provider. */
+/** The accounts with passwords, and the mapping from an OIDC provider's claims to roles. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import Type from 'typebox';
 import { fitsHash, isPasswordHash } from '../../config/mod.ts';
@@ -17,7 +17,7 @@ const grant = {
   tenant: optional(Type.String({ pattern: '^[a-z0-9-]{1,63}$' })),
 };
 const secret = { password: optional(word), passwordHash: optional(word) };
-/** The schema is strict in all versions, so a version without `tenant` refuses a file that has it. */
+/** Unknown keys are refused, so an older version cannot ignore a restriction such as `tenant`. */
 const accountsFile = strict({
   accounts: optional(list(strict({ name: word, ...secret, ...grant }))),
   claims: optional(list(strict({ value: word, ...grant }))),
@@ -30,7 +30,7 @@ type Account = NonNullable<AccountsFile['accounts']>[number];
 
 export class Accounts {
   readonly #files: readonly WatchedFile<AccountsFile>[];
-  /** For each hash in the files, the digest of a password that has matched it. */
+  /** For each password hash in the files, the digest of the password that has matched that hash. */
   readonly #verified = new Map<string, Buffer>();
 
   /** Throws a `ConfigError` if a file is wrong. */
@@ -46,20 +46,20 @@ export class Accounts {
     return this.#all().length > 0;
   }
 
-  /** Does the slow work, after which `grantsOfAccount` knows a password that fits a hash. */
+  /** Checks the password against the slow hashes, and caches a match for `grantsOfAccount`. */
   async verify(name: string, password: string): Promise<void> {
     const hashesOf = (rows: Account[]) => new Set(rows.flatMap((one) => one.passwordHash ?? []));
     const all = hashesOf(this.#all());
     const own = hashesOf(this.#all().filter((one) => one.name === name));
     for (const hash of this.#verified.keys()) if (!all.has(hash)) this.#verified.delete(hash);
-    // A quick answer would tell that there is no such account.
+    // Hashes even for an unknown account, because a quick answer would reveal that it does not exist.
     if (own.size === 0) await fitsHash('', [...all].at(-1) ?? '');
     for (const hash of own) {
       if (await fitsHash(password, hash)) this.#verified.set(hash, digestOf(password));
     }
   }
 
-  /** The grants of the account with this name and password digest; none if either is wrong. */
+  /** The grants of the account with this name and password digest. Empty if either is wrong. */
   grantsOfAccount(name: string, digest: Buffer): Grant[] {
     const fits = ({ password, passwordHash = '' }: Account): boolean => {
       const known = password === undefined ? this.#verified.get(passwordHash) : digestOf(password);
@@ -70,7 +70,7 @@ export class Accounts {
       .map(grantOf);
   }
 
-  /** The value `*` stands for everybody whom the provider knows. */
+  /** The grants for these claim values. `*` matches everybody whom the provider has signed in. */
   grantsOfClaims(values: readonly string[]): Grant[] {
     return this.#files
       .flatMap((file) => file.value.claims ?? [])
@@ -83,7 +83,7 @@ export class Accounts {
   }
 }
 
-/** Digests have one length, so that the time of a comparison tells nothing about a password. */
+/** All digests have the same length, so the time of a comparison reveals nothing about a password. */
 export function digestOf(password: string): Buffer {
   return createHash('sha256').update(password).digest();
 }
@@ -144,7 +144,7 @@ function whyWrongSecret({ password, passwordHash }: Account): string | undefined
 }
 
 function valueOf(text: string): unknown {
-  // With this schema every value is a string, so that a password may look like a number.
+  // The failsafe schema reads every value as a string, so a password may look like a number.
   const { documents, lines } = parseYaml(text, { schema: 'failsafe', stringKeys: true });
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error !== undefined) {

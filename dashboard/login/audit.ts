@@ -1,15 +1,15 @@
-/** The record of who did what: changes, refusals, logins and reads of messages. */
+/** The audit log of who did what: changes, refusals, logins and reads of messages. */
 import { ReadAudit, type ReadRanges, showRanges } from '../../access/mod.ts';
 import { ConfigError } from '../../config/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 
-/** The page shows this many records, at most half of them reads. The log and the file have all. */
+/** Number of records on the page, at most half of them reads. The log and the file have all records. */
 const RECENT_MAX = 1000;
 const DETAILS_LENGTH_MAX = 2000;
-/** This limit keeps strangers from filling the disk, or pushing other records off the page. */
+/** Keeps anonymous requests from filling the disk, or pushing other records off the page. */
 const ANONYMOUS_PER_MINUTE_MAX = 30;
 
-/** The same view by the same person is recorded once in this time. */
+/** If a person views the same thing again within this time, it is not recorded again. */
 const REPEAT_MS = 60_000;
 
 export interface AuditEvent {
@@ -19,15 +19,15 @@ export interface AuditEvent {
   readonly client: string;
   readonly action: string;
   readonly result: 'started' | 'done' | 'failed' | 'stopped' | 'refused';
-  /** Never a password or the body of a message. */
+  /** Never contains a password or a message body. */
   readonly details: Readonly<Record<string, unknown>>;
-  /** The messages that the person has got. Many reads in a short time are summed up. */
+  /** The messages that the person has read. Many reads in a short time become one record. */
   readonly read?: { readonly topic: string; readonly ranges: ReadRanges };
 }
 
 export interface AuditRecord extends Omit<AuditEvent, 'details' | 'read'> {
   readonly timestamp: number;
-  /** JSON, which is cut if it is long. */
+  /** JSON, truncated if it is long. */
   readonly details: string;
 }
 
@@ -63,7 +63,7 @@ export class Audit {
     }
   }
 
-  /** The newest comes first. */
+  /** Newest first. */
   get recent(): readonly AuditRecord[] {
     return [...this.#recent].toReversed();
   }
@@ -79,7 +79,7 @@ export class Audit {
     if (this.#reads.note(event.person, topic, ranges)) this.#writeRead(full);
   }
 
-  /** Writes the summaries that are due later. */
+  /** Writes the pending summaries of reads now. */
   flush(): void {
     this.#reads.flush();
   }
@@ -108,7 +108,7 @@ export class Audit {
     this.#recentReads.delete(record);
   }
 
-  /** A live list asks every second. */
+  /** Whether the same view was recorded recently. A live list repeats its request every second. */
   #isRepeated({ action, client, details, person }: AuditEvent, timestamp: number): boolean {
     const json = JSON.stringify(details);
     return [...this.#recentReads].some(
@@ -127,7 +127,7 @@ export class Audit {
     return false;
   }
 
-  /** Opens the file each time, so that it can be rotated. Returns the reason if writing fails. */
+  /** Opens the file for each line, to allow log rotation. Returns the reason if writing fails. */
   #append(line: string): string | undefined {
     if (this.#path === '') return undefined;
     try {

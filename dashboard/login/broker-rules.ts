@@ -1,23 +1,24 @@
 /**
- * The rules that follow from a person's grants alone. Servers check each call for the person against
- * them, and know which group a retry topic belongs to.
+ * Derives access rules from a person's grants. Servers check each call made for the person against
+ * these rules. Retry topics need no rules, because servers know which group they belong to.
  */
 import { formatPerson } from '../../access/mod.ts';
 import { deadLetterTopic, TOOLS_GROUP } from '../../protocol/mod.ts';
 import type { Role, TopicUse } from '../api/roles.ts';
 import type { Person } from './person.ts';
 
-/** Other patterns match no topic or group, and a server would refuse them. */
+/** Only such patterns are sent. Others match no topic or group, and a server would refuse them. */
 const PATTERN = /^[\w%|-]{1,255}\*?$/;
 /**
- * The limit for each use. Other tenants choose these names, and servers refuse a field that is too
- * long.
+ * Maximum total length of the granted topic names for each `TopicUse`. Other tenants choose these
+ * names, and servers refuse a field that is too long.
  */
 const GRANTED_LENGTH_MAX = 50_000;
 
 /**
- * A viewer has the rules of a reader, because keys and properties come only with their bodies. The
- * field names one tenant that the person administers: `wanted`, or else the first.
+ * Builds the request field with the person's name and rules. A viewer gets the rules of a reader,
+ * because brokers return keys and properties only together with bodies. The field names one tenant that
+ * the person administers: `wanted`, or else the first.
  */
 export function personFieldOf(person: Person, wanted?: string): string {
   const tenants = person.hasEverywhere('admin') ? [] : person.tenantsOf('admin');

@@ -6,13 +6,13 @@ export interface Identity {
   /** The provider's id of the person. Unlike the name, it never changes. */
   readonly subject: string;
   readonly name: string;
-  /** The values of the claim for roles. */
+  /** The values of the roles claim. */
   readonly claims: readonly string[];
-  /** Why the claim for roles cannot be used. */
+  /** Why the roles claim cannot be used. */
   readonly problem?: string;
 }
 
-/** The first source that has a claim decides. */
+/** Each claim is taken from the first source that has it. */
 export function identityOf(subject: string, sources: readonly Claims[], path: string): Identity {
   const valuesOf = (claim: string) => sources.map((one) => findClaim(one, claim));
   const names = stringsOf(['email', 'preferred_username'].flatMap(valuesOf));
@@ -20,7 +20,7 @@ export function identityOf(subject: string, sources: readonly Claims[], path: st
   const without = (problem: string): Identity => ({ subject, name, claims: [], problem });
   const found = valuesOf(path).find((value) => value !== undefined);
   if (found === undefined) return without(explainAbsence(sources, path));
-  // Many providers let people enter any address.
+  // An unverified address gives no role, because many providers let people enter any address.
   if (path === 'email' && valuesOf('email_verified').some((is) => is === false || is === 'false')) {
     return without('the provider has not verified the email address, so it gives no role');
   }
@@ -30,7 +30,7 @@ export function identityOf(subject: string, sources: readonly Claims[], path: st
   return without(`the claim "${path}" has no texts: oidcRolesClaim must name a text or a list`);
 }
 
-/** The name of a claim may itself contain dots, as may the id of a client in Keycloak's paths. */
+/** Finds a claim by its dotted path. A claim's name or a Keycloak client id may contain dots too. */
 export function findClaim(claims: unknown, path: string): unknown {
   if (typeof claims !== 'object' || claims === null) return undefined;
   return (
@@ -43,8 +43,9 @@ export function findClaim(claims: unknown, path: string): unknown {
 }
 
 /**
- * Keycloak has its roles only in the access token, which came straight from the provider with the ID
- * token. The access token counts only if it is readable and about the same person.
+ * Reads the claims of the access token, because Keycloak puts roles only there. The token came directly
+ * from the provider, together with the ID token. It is used only if it can be parsed and is about the
+ * same person.
  */
 export function claimsOfAccessToken(accessToken: string, idToken: Claims): Claims {
   const [, payload = ''] = accessToken.split('.');

@@ -1,6 +1,6 @@
 /**
- * Login by OpenID Connect: the code flow with PKCE. The provider is first called at a login, so the
- * dashboard starts while the provider is down.
+ * Login with OpenID Connect, using the code flow with PKCE. The provider is not contacted before the
+ * first login, so the dashboard can start while the provider is down.
  */
 import * as client from 'openid-client';
 import type { Runtime } from '../../runtime/mod.ts';
@@ -18,10 +18,10 @@ import { explainFailure } from './provider-failure.ts';
 export const CALLBACK_PATH = '/login/callback';
 const TIMEOUT_SECONDS = 10;
 const DISCOVERY_MS = 600_000;
-/** A shorter code is no secret, and hiding it would damage the words around it. */
+/** Shorter codes are not masked in errors: they are no secret, and masking would garble the text. */
 const CODE_LENGTH_MIN = 8;
 
-/** What the browser keeps while it is at the provider. */
+/** The state that the browser keeps while the person logs in at the provider. */
 export interface LoginAttempt {
   readonly state: string;
   readonly nonce: string;
@@ -49,7 +49,7 @@ export class Oidc {
     this.#callbackUrl = publicUrl.replace(/\/$/, '') + CALLBACK_PATH;
   }
 
-  /** Returns the address to which the browser goes. */
+  /** Starts a login, and returns the provider's URL to which the browser is redirected. */
   async begin(): Promise<{ readonly url: string; readonly attempt: LoginAttempt }> {
     const draw = (): string => this.#runtime.random.bytes(32).toString('base64url');
     const attempt = { state: draw(), nonce: draw(), verifier: draw() };
@@ -64,7 +64,7 @@ export class Oidc {
     return { url: url.href, attempt };
   }
 
-  /** `query` is what the provider has added to the address of the callback. */
+  /** Completes a login. `query` is the query string that the provider added to the callback URL. */
   async finish(query: string, { state, nonce, verifier }: LoginAttempt): Promise<Identity> {
     const provider = await this.#provider();
     const url = new URL(`${this.#callbackUrl}?${query}`);
@@ -86,7 +86,7 @@ export class Oidc {
       try {
         sources.push(await this.#ask('read the user info', [accessToken], read));
       } catch (error) {
-        // Without the claim, a failure must not make an administrator a viewer.
+        // If no token has the roles, fail the login. Otherwise an administrator could become a viewer.
         if (findClaim(last, rolesClaim) === undefined) throw error;
       }
     }
@@ -111,7 +111,7 @@ export class Oidc {
     return provider;
   }
 
-  /** Every call to the provider goes through here, so that the message of its error may be shown. */
+  /** Wraps every call to the provider, and turns its errors into messages that are safe to show. */
   async #ask<T>(what: string, secrets: readonly string[], call: () => Promise<T>): Promise<T> {
     const secret = this.#discovery?.secret;
     try {
@@ -127,14 +127,14 @@ export class Oidc {
 function authenticationBy(secret: string | undefined): client.ClientAuth {
   if (secret === undefined) return client.None();
   return (server, own, body, headers) => {
-    // Without a list, the standard prescribes HTTP Basic.
+    // If the provider lists no methods, the standard prescribes HTTP Basic.
     const hasBasic = server.token_endpoint_auth_methods_supported?.includes('client_secret_basic');
     if (hasBasic === false) client.ClientSecretPost(secret)(server, own, body, headers);
     else headers.set('authorization', `Basic ${basicOf(own.client_id, secret)}`);
   };
 }
 
-/** The library also escapes `-`, `_`, `.` and `~`. No provider needs that, and Google does not undo it. */
+/** Encodes the credentials itself: the library also escapes `-_.~`, which Google does not decode. */
 function basicOf(id: string, secret: string): string {
   return Buffer.from(`${encodeURIComponent(id)}:${encodeURIComponent(secret)}`).toString('base64');
 }

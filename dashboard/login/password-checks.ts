@@ -1,15 +1,15 @@
 /**
- * Decides when a password is checked. After a few failures, the attempts of one source at one account
- * wait for their turn, whether they are right or wrong: a quicker answer would tell a guesser which.
- * Hashes are computed one at a time. An attempt is refused if no queue has room for it. An attempt
- * whose connection closes before its turn is neither checked nor counted.
+ * Slows down password guessing. After a few failures, further attempts from one source at one account
+ * must wait, even if the password is right. A quicker answer would tell the guesser that it is right.
+ * Hashes are computed one at a time. An attempt is refused if too many are waiting. If its connection
+ * closes while it waits, an attempt is neither checked nor counted.
  */
 import { FailedSignIns, sourceOf } from '../../access/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type Accounts, digestOf } from './accounts.ts';
 
-/** Five attempts need not wait, and one failure is forgiven in ten seconds. */
+/** The first five attempts do not wait. Every ten seconds, one failure is forgotten. */
 const PACE = { failureMs: 10_000, freeMs: 40_000 };
 const WAIT_MS_MAX = 30_000;
 const PENDING_MAX = { ofSource: 16, inAll: 128 };
@@ -20,7 +20,7 @@ export class PasswordChecks {
   readonly #clock: Runtime['clock'];
   readonly #accounts: Checked;
   readonly #failures: FailedSignIns;
-  /** Equal attempts, such as the parallel requests of a script, count as one. */
+  /** The running checks. Identical attempts, such as a script's parallel requests, share one check. */
   readonly #pending = new Map<string, { source: string; isRight: Promise<boolean | undefined> }>();
   #lastHash: Promise<unknown> = Promise.resolve();
 
@@ -49,7 +49,7 @@ export class PasswordChecks {
     if (same !== undefined) {
       return (await same.isRight) ?? this.isRight(name, password, client, closed);
     }
-    // The attempt counts as failed until it is proved right, even if the next line refuses it.
+    // The attempt counts as failed until the password is verified, even if the next line throws.
     const takeBack = this.#failures.add(client, name);
     this.#requireRoom(source);
     const isRight = this.#verifyAfter(waitMs, name, password, closed)
@@ -70,7 +70,7 @@ export class PasswordChecks {
     }
   }
 
-  /** False if the attempt gave up its turn. An attempt that needs no turn was compared already. */
+  /** Waits, then hashes the password. Returns false if the connection closed during the wait. */
   async #verifyAfter(
     waitMs: number,
     name: string,

@@ -1,7 +1,7 @@
 /**
- * Who uses the dashboard, and what they may do. A grant gives a role for all topics and groups, or
- * only for those whose names match a pattern or belong to a tenant. Only a grant for all names covers
- * servers and all users.
+ * A person who uses the dashboard, and their rights. A grant gives a role either for all topics and
+ * groups, or only for those that match a pattern or belong to a tenant. Only a grant for all names also
+ * covers the servers and all users.
  */
 import { ownsName } from '../../access/mod.ts';
 import {
@@ -15,16 +15,16 @@ import { allowsUse, type GrantedTopic, ROLES, type Role, type TopicUse } from '.
 
 export interface Grant {
   readonly role: Role;
-  /** Names, or prefixes followed by `*`. Without `names` and `tenant`, the grant covers all names. */
+  /** Names, or prefixes followed by `*`. If `names` and `tenant` are absent, all names are covered. */
   readonly names?: readonly string[] | undefined;
   readonly tenant?: string | undefined;
-  /** The tenant's prefixes at the time of a request. Without prefixes, the tenant has no names. */
+  /** The tenant's prefixes at the time of the request. If there are none, no name is covered. */
   readonly prefixes?: readonly string[] | undefined;
   /** The topics that were granted to the tenant, at the time of a request. */
   readonly received?: readonly GrantedTopic[] | undefined;
 }
 
-/** The groups whose retries are in a retry topic, as far as they are known. */
+/** Returns the groups that own a retry topic, as far as they are known. */
 type FindOwners = (retryTopic: string) => readonly string[];
 
 export class Person {
@@ -38,12 +38,12 @@ export class Person {
     this.grants = grants;
   }
 
-  /** Whether all roles are within tenants, so that the person sees nothing of the cluster. */
+  /** Whether all the person's roles are limited to tenants, so that the cluster is hidden. */
   get isConfined(): boolean {
     return this.grants.every(({ tenant }) => tenant !== undefined);
   }
 
-  /** For the page. */
+  /** The grants in the form that the web page shows. */
   get shownGrants() {
     return this.grants.map((grant) => {
       const { received = [], role, tenant } = grant;
@@ -55,7 +55,7 @@ export class Person {
     return [...new Set(this.grants.flatMap((one) => (covers(one, role) && one.tenant) || []))];
   }
 
-  /** Whether the person manages the users and grants of this tenant, or of no tenant. */
+  /** Whether the person manages this tenant's users and grants. Undefined means users in no tenant. */
   administers(tenant: string | undefined): boolean {
     return this.hasEverywhere('admin') || this.tenantsOf('admin').some((one) => one === tenant);
   }
@@ -71,8 +71,8 @@ export class Person {
   }
 
   /**
-   * Whether the person has the role for a topic or group. A group includes its retries and dead
-   * letters.
+   * Whether the person has the role for a topic or group. A role for a group also covers its retry and
+   * dead-letter topics.
    */
   may(role: Role, name: string): boolean {
     if (this.hasEverywhere(role)) return true;
@@ -81,7 +81,7 @@ export class Person {
     );
   }
 
-  /** Like `may` for a topic, which may also be granted to the person's tenant for this use. */
+  /** Like `may`, but also true if the topic is granted to the person's tenant for this use. */
   mayUse(role: Role, topic: string, use: TopicUse | undefined): boolean {
     if (this.may(role, topic)) return true;
     const fits = (one: GrantedTopic) =>
@@ -95,7 +95,7 @@ export class Person {
     return [...new Set(all.filter((one) => allowsUse(one, use)).map(({ topic }) => topic))];
   }
 
-  /** The names and prefixes for which the person has the role, if not for all. */
+  /** The name patterns for which the person has the role. Grants for all names are not included. */
   patternsOf(role: Role): string[] {
     return this.grants.flatMap((grant) => (covers(grant, role) ? (findPatterns(grant) ?? []) : []));
   }
@@ -112,7 +112,7 @@ function covers(grant: Grant, role: Role): boolean {
   return ROLES.indexOf(grant.role) >= ROLES.indexOf(role);
 }
 
-/** Undefined stands for all names. */
+/** The name patterns of a grant. Undefined means all names. */
 function findPatterns({ names, prefixes = [], tenant }: Grant): readonly string[] | undefined {
   return tenant === undefined ? names : prefixes.flatMap((one) => [`${one}*`, `%LMQ%${one}*`]);
 }
@@ -122,7 +122,7 @@ function includes({ names = [], prefixes, tenant }: Grant, name: string): boolea
   return prefixes !== undefined && ownsName({ prefixes }, name);
 }
 
-/** No prefix covers a system topic, which may hold the messages of all teams. */
+/** A prefix never matches a system topic, because such a topic may hold the messages of all teams. */
 function matches(pattern: string, name: string): boolean {
   return pattern.endsWith('*')
     ? name.startsWith(pattern.slice(0, -1)) && !isSystemTopic(name)

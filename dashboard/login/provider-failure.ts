@@ -1,17 +1,18 @@
 /**
- * Says why a call to an OIDC provider has failed. The errors of openid-client carry whole answers,
- * with tokens in them, so only chosen fields are read. Strangers may see the result.
+ * Explains why a call to an OIDC provider has failed. People who are not logged in may see the result.
+ * The errors of openid-client contain whole answers, including tokens, so only selected fields are
+ * read.
  */
 import { HIDDEN } from '../../config/mod.ts';
 import { findClaim } from './claims.ts';
 
 export const REASON_LENGTH_MAX = 700;
 const CAUSES_MAX = 5;
-/** The error fields of OAuth, and of Microsoft Graph, which has the user info of Entra ID. */
+/** The error fields of OAuth and of Microsoft Graph, which serves the user info for Entra ID. */
 const WORDS = ['error', 'error_description', 'error.code', 'error.message'];
 const UNKNOWN_AUTHORITY = /SELF_SIGNED|^UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/;
 
-/** One line. `secrets` are hidden in their order, because a provider may repeat what it was sent. */
+/** Returns one line, with `secrets` masked in the given order, because a provider may echo them. */
 export async function explainFailure(error: unknown, secrets: readonly string[]): Promise<string> {
   const chain = [error];
   while (chain.length < CAUSES_MAX) chain.push(findClaim(chain.at(-1), 'cause'));
@@ -31,7 +32,7 @@ function findWords(fields: unknown): string | undefined {
   return words.length === 0 ? undefined : `the provider says "${words.join(': ')}"`;
 }
 
-/** The library reads no body after a `WWW-Authenticate` header, or after a status it does not expect. */
+/** Reads the answer's body, which the library skips after `WWW-Authenticate` or an unexpected status. */
 async function findAnswer(error: unknown): Promise<string | undefined> {
   const cause = findClaim(error, 'cause');
   const response = [findClaim(error, 'response'), cause].find((one) => one instanceof Response);
@@ -45,7 +46,7 @@ async function findAnswer(error: unknown): Promise<string | undefined> {
 }
 
 function describeCause(cause: unknown): string {
-  // A `SyntaxError`'s message quotes the answer, and a system error's message has an internal address.
+  // Hides two messages: a `SyntaxError` quotes the answer, and a system error has an internal address.
   if (cause instanceof SyntaxError) return '';
   const [code, claim] = [textAt(cause, 'code'), textAt(cause, 'claim')];
   if (/^E[A-Z]+$/.test(code)) return code;

@@ -1,6 +1,6 @@
 /**
- * Who is logged in. A session keeps the proof of the login and no role, so that a changed password
- * or role applies at once. Sessions are in memory: a restart ends them.
+ * The login sessions. A session stores the proof of the login but no role, so that a changed password
+ * or role applies at once. Sessions are kept in memory, so a restart ends them.
  */
 import type { Runtime } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
@@ -9,7 +9,7 @@ import { PasswordChecks } from './password-checks.ts';
 import { Person } from './person.ts';
 
 export const SESSION_MS = 12 * 3_600_000;
-/** Beyond these limits, the oldest session ends. */
+/** If one of these limits is exceeded, the oldest session is ended. */
 const SESSIONS_MAX = 10_000;
 const SESSIONS_OF_PERSON_MAX = 50;
 
@@ -42,7 +42,7 @@ export class Sessions {
     throw new ApiError('WrongPassword', 'The name or the password is wrong');
   }
 
-  /** Returns the id of the session, which is a secret. */
+  /** Starts a session and returns its id, which is a secret. */
   begin(proof: Proof): string {
     const own = [...this.#sessions].filter(([, session]) => session.proof.name === proof.name);
     if (own.length >= SESSIONS_OF_PERSON_MAX) this.end(own[0]?.[0]);

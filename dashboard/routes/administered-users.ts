@@ -1,6 +1,6 @@
 /**
- * The users that a person manages: all, or the users of the person's tenants. Brokers of a closed
- * cluster list no other users for such a person; the filters here are for all other clusters.
+ * The users that a person manages: all users, or those of the person's tenants. Brokers that enforce
+ * access rules list only those users anyway. The filters here are needed for brokers that do not.
  */
 import * as admin from '../../admin/mod.ts';
 import type { Call } from './route.ts';
@@ -24,7 +24,7 @@ export async function readRules(call: Call, user?: string): Promise<admin.RuleRo
   return all.flat();
 }
 
-/** The masters that the call knows, asked as the administrator of this tenant. */
+/** The known masters, with a connection that acts as the administrator of this tenant. */
 export function mastersFor(call: Call, tenant: string | undefined): Promise<admin.Masters> {
   const { knownBrokers } = call.connection;
   return admin.lookUpMasters({

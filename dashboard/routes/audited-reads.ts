@@ -1,4 +1,4 @@
-/** Records which messages a person gets. Routes call this for each person, even after a shared read. */
+/** Records which messages a person reads. Routes call this for each person, even for a shared read. */
 import { type ReadRanges, widenRange } from '../../access/mod.ts';
 import type { Call } from './route.ts';
 
@@ -11,7 +11,7 @@ interface Place {
 
 const MESSAGES_PER_RECORD = 10_000;
 
-/** One record for each topic. */
+/** Writes one audit record for each topic. */
 export function auditRead(call: Call, action: string, places: readonly Place[], more = {}): void {
   for (const [topic, own] of Map.groupBy(places, (place) => place.topic)) {
     const ranges: ReadRanges = new Map();
@@ -23,7 +23,10 @@ export function auditRead(call: Call, action: string, places: readonly Place[], 
   }
 }
 
-/** For reads without offsets. Unknown topics are summed up as `*`, because a person can invent any number. */
+/**
+ * Records reads that have no offsets. Unknown topics are merged as `*`, because a person can make up
+ * any number of names.
+ */
 export function auditTopics(
   { audit, collector }: Call,
   action: string,
@@ -36,7 +39,7 @@ export function auditTopics(
   }
 }
 
-/** A viewer gets keys and tags, and a reader also the starts of bodies. */
+/** Records a list. Previews of bodies get a different audit action than keys and tags alone. */
 export function auditList<List extends { messages: readonly (Place & { preview: unknown })[] }>(
   call: Call,
   list: List,
@@ -50,7 +53,7 @@ export function auditList<List extends { messages: readonly (Place & { preview: 
   return list;
 }
 
-/** Records what was handed out, also if the export is broken off. */
+/** Records the exported messages, even if the export is aborted. */
 export async function* auditExport<Message extends Place>(
   call: Call,
   messages: AsyncIterable<Message>,

@@ -1,4 +1,4 @@
-/** Checks that a person has the role of a route, also for the topic and group that a request names. */
+/** Checks that a person has the role that a route needs, for the topic and group in the request. */
 
 import { ApiError } from '../api/api-error.ts';
 import type { Person } from '../login/person.ts';

@@ -113,7 +113,7 @@ export const clusterRoutes: readonly Route[] = [
   }),
 ];
 
-/** The dashboard calls only addresses that the cluster has named. */
+/** Refuses an address that is not a known server, so that the dashboard calls no other hosts. */
 function readerOfSettings({ collector, connection: { direct } }: Call, address: string) {
   const { brokerGroups, controllers, nameServers } = collector.topology;
   const isAmong = (servers: readonly { readonly address: string }[]): boolean =>

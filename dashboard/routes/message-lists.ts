@@ -69,7 +69,7 @@ export async function readPage<T>(
   return { ...found, cursor: printCursor(positions), newestTimestamp, gaps };
 }
 
-/** For a file, which must not lack messages without saying so. */
+/** Reads all messages for an export. Throws if a broker or queue is unreadable, to avoid gaps. */
 export async function readAll(
   call: Call,
   topic: string,
@@ -106,7 +106,7 @@ async function select({ collector, connection }: Call, topic: string, input: Lis
   };
 }
 
-/** Throws if the input searches bodies and the person may not read them. */
+/** Whether the person may read bodies. If not, throws when the input searches in bodies. */
 export function mayReadBodies({ person }: Call, topic: string, { text = '' }: ListInput): boolean {
   if (person.mayUse('reader', topic, 'Get')) return true;
   if (text === '') return false;
@@ -130,7 +130,7 @@ export function summaryOf(message: ReceivedMessage, hasPreview: boolean): Messag
   };
 }
 
-/** `broker-a=12.7.30,broker-b=…`, with a number for each queue id, so that it fits into a URL. */
+/** Formats a cursor compactly for URLs: `broker-a=12.7.30,broker-b=…`, one offset per queue id. */
 function printCursor(positions: ReadonlyMap<string, number>): string {
   const offsets = new Map<string, number[]>();
   for (const [key, offset] of positions) {

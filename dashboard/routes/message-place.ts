@@ -1,4 +1,4 @@
-/** The place of a stored message, which is its address in the API and in the page. */
+/** The location of a stored message, which identifies it in the API and in the page's URLs. */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { name, object, type Shape, whole } from '../api/shapes.ts';

@@ -53,7 +53,7 @@ export const messageRoutes: readonly Route[] = [
     run: async (call, { topic, format, ...selection }) => {
       const { contentType, header, print } = EXPORT_FORMATS[format];
       const messages = await readAll(call, topic, selection);
-      // These filters may quote bodies and properties, so the audit hides them.
+      // The audit log hides these filters, because they may quote bodies and properties.
       const hidden = { text: selection.text && '******', sql: selection.sql && '******' };
       auditTopics(call, 'export', [{ topic }], { ...selection, ...hidden });
       async function* body(signal: AbortSignal): AsyncGenerator<string> {
@@ -94,7 +94,7 @@ export const messageRoutes: readonly Route[] = [
             ...summary,
             originTopic: originOf(letter),
             failures: failuresOf(letter),
-            // A silent broker may have the copy.
+            // Unknown (null) if a broker did not answer, because that broker may have the copy.
             isResent:
               (await call.summaries.isResent(masters, letter)) ||
               (masters.gaps.length === 0 ? false : null),

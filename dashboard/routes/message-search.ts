@@ -1,6 +1,7 @@
 /**
- * Finds messages by an id, a key or a tag. Brokers index these by topic, so without a topic all topics
- * are searched, some in each call: first the busiest and largest, and then all by name.
+ * Finds messages by an id, a key or a tag. Brokers index these by topic. So if no topic is given, all
+ * topics are searched, a few in each call: first the busiest and largest, then all in the order of
+ * their names.
  */
 import {
   findMessagePage,
@@ -36,7 +37,7 @@ export interface SearchInput {
   readonly text: string;
   readonly topic?: string;
   readonly by?: 'key' | 'tag';
-  /** The last topic that was searched; with `by`, where the older messages begin. */
+  /** The last topic that was searched or, if `by` is set, the position of the older messages. */
   readonly cursor?: string;
 }
 
@@ -106,7 +107,7 @@ function isSearched({ config, person }: Call, { kind, topic }: TopicRow): boolea
   return isOfUsers && topic !== config.traceTopic && person.mayUse('viewer', topic, 'Get');
 }
 
-/** An id may lead to the message of somebody else, or be a key that only looks like an id. */
+/** Treats a denial as "not found": the text may be another team's id, or only look like an id. */
 function noneIfForbidden(error: unknown): [] {
   if (error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION) return [];
   throw error;
@@ -135,7 +136,7 @@ class Search {
     return this.#call.person.mayUse('viewer', topic, 'Get');
   }
 
-  /** Whether the text is the id that a broker has given to a message. */
+  /** Searches by offset id. Returns whether the text is the offset id of a message. */
   async byOffsetId(): Promise<boolean> {
     if (!OFFSET_ID.test(this.#text)) return false;
     const found = this.#call.connection.search.findByOffsetId(this.#text);

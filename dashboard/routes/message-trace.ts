@@ -1,4 +1,4 @@
-/** The trace of a message. Only the 32 digits of a valid trace id get into the link. */
+/** Links a message to its OpenTelemetry trace. Only a valid 32-digit trace id is put into the link. */
 import {
   findContextText,
   isSampled,

@@ -7,7 +7,7 @@ import type { Call } from './route.ts';
 const HITS_MAX = 6;
 /** Client ids have an `@`, and often begin with an IP address. */
 const CLIENT_ID = /@|^\d+\.\d/;
-/** Brokers list the members of one group at a time, so at most this many groups with members are asked. */
+/** Maximum number of groups whose members are searched. Each group needs its own request. */
 const GROUPS_MAX = 2000;
 const MEMBERS_KEEP_MS = 15_000;
 

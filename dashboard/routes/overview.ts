@@ -1,4 +1,4 @@
-/** The first page, and the stream that keeps it current. Both come from the collector's memory. */
+/** The overview page and its stream of updates. Both are served from the collector's memory. */
 import { findTableProblems } from '../../admin/mod.ts';
 import type * as answers from '../api/answers/cluster.ts';
 import type { Shape } from '../api/shapes.ts';
@@ -9,9 +9,9 @@ import type { Call } from './route.ts';
 import { visibleTopic } from './visible-rows.ts';
 
 const TOP_ROWS = 8;
-/** A group is not behind if its oldest waiting message is younger than this. */
+/** A group counts as up to date if its oldest waiting message is younger than this. */
 const CURRENT_MS = 5000;
-/** If no broker has changed its state, figures are sent this often. */
+/** The interval between updates of the figures, unless a broker changes its state. */
 const FIGURES_MS = 2000;
 const NO_FIGURES = {
   behindBytes: null,
@@ -58,7 +58,7 @@ export function overviewOf(
   };
 }
 
-/** Of the servers, a tenant sees only which brokers exist and whether they answer. */
+/** The overview for a tenant. It shows only which brokers exist and whether they answer. */
 function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: Person) {
   const topics = tables.topics.filter(({ topic }) => person.may('viewer', topic));
   const groups = tables.groups.filter(({ group }) => person.may('viewer', group));
@@ -66,7 +66,7 @@ function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: 
   return {
     inPerSecond,
     outPerSecond,
-    // Only the worst groups get a finding, so other tenants' groups must not take the places.
+    // Filters first: only the worst groups get a finding, and other tenants must not crowd these out.
     findings: findTableProblems(topology, { ...tables, topics, groups }),
     nameServers: [],
     controllers: [],
@@ -83,7 +83,7 @@ function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: 
   };
 }
 
-/** Server-sent events. A slow reader gets only the newest state, so nothing piles up. */
+/** Server-sent events. A slow client gets only the newest state, so events do not pile up. */
 export async function* overviewEvents(
   { collector, connection, person, tenants }: Call,
   signal: AbortSignal,
@@ -93,7 +93,7 @@ export async function* overviewEvents(
   const wake = (): void => next.resolve();
   const stopListening = collector.listen(wake);
   signal.addEventListener('abort', wake);
-  // The browser then opens a new stream, with the new prefixes and grants.
+  // The stream ends when the tenant's prefixes or grants change. The browser then opens a new one.
   const isCurrent = ({ prefixes, received, tenant }: Grant): boolean =>
     JSON.stringify({ prefixes, received }) === JSON.stringify(tenants.reachOf(tenant));
   let sent = { outline: '', atMs: 0 };
@@ -114,7 +114,7 @@ export async function* overviewEvents(
   }
 }
 
-/** What must be shown at once when it changes. */
+/** The part of the state whose changes are sent at once. */
 function outlineOf({ topology, snapshot }: ClusterState): string {
   const { brokerGroups, controllers, nameServers, events } = topology;
   return JSON.stringify([

@@ -15,7 +15,7 @@ export function pageFields<Column extends string>(columns: Readonly<Record<Colum
   };
 }
 
-/** Names ascend by default, and figures descend. */
+/** By default, names are sorted in ascending order, and figures in descending order. */
 export function pageQueryOf<Column extends string>(input: {
   readonly search?: string;
   readonly sort?: Column;

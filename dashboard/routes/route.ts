@@ -1,6 +1,6 @@
 /**
- * A route of the HTTP API is a row: its address, the role that it needs, the schemas of its input and
- * answer, and a function. The server's checks and the OpenAPI document are derived from these rows.
+ * Each route of the HTTP API is a row in a table: its path, the required role, the schemas of its input
+ * and answer, and a function. The server's checks and the OpenAPI document are derived from these rows.
  */
 
 import type { TObject, TSchema } from 'typebox';
@@ -20,14 +20,14 @@ import type { Summaries } from './summaries.ts';
 /** One request of a person who has passed the checks of the route. */
 export interface Call {
   readonly config: DashboardConfig;
-  /** Servers check the calls on this connection against the person's role and names. */
+  /** Servers check the calls on this connection against the person's rights. */
   readonly connection: Connection;
   /** Like `connection`, for the users and grants of a tenant that the person administers. */
   readonly connectionFor: (tenant: string | undefined) => Connection;
   readonly tenants: Tenants;
   readonly summaries: Summaries;
   readonly collector: Collector;
-  /** Shared only with people who have the same grants. */
+  /** Cached reads, shared only with people who have the same grants. */
   readonly reads: Pick<SharedReads, 'read' | 'forget'>;
   readonly managed: Managed;
   readonly person: Person;
@@ -45,18 +45,18 @@ export interface Download {
 }
 
 export interface RouteRow<Input extends TObject, Answer extends TSchema | 'download'> {
-  /** A `POST` changes the cluster or prepares that, so the read-only switch refuses it. */
+  /** A `POST` changes the cluster or prepares a change, so it is refused in read-only mode. */
   readonly method: 'GET' | 'POST';
-  /** Below `/api`. `:name` stands for a field of the input. */
+  /** The path below `/api`. `:name` stands for a field of the input. */
   readonly path: string;
   readonly doc: string;
   /** The role that is needed for the topics and groups that the input names. */
   readonly role: Role;
-  /** The role is needed without a pattern of names. */
+  /** The person needs the role for the whole cluster, not only for some names. */
   readonly isClusterWide?: true;
-  /** The role in a tenant is enough too. `run` keeps such a person within that tenant. */
+  /** Having the role in a tenant is enough. `run` must limit such a person to that tenant. */
   readonly isForTenants?: true;
-  /** The input's `topic` may also be one that is granted to the person's tenant for this use. */
+  /** The input's `topic` is also allowed if it is granted to the person's tenant for this use. */
   readonly granted?: TopicUse;
   /** The fields of the path, and of the query or the body. */
   readonly input: Input;
@@ -77,12 +77,11 @@ export function route<Input extends TObject, Answer extends TSchema | 'download'
   return row;
 }
 
-/** The broker groups without a master that answers. Every operation leaves them out. */
+/** The broker groups that have no reachable master. Every operation skips them. */
 export function gapsOf({ collector, connection }: Call): readonly Gap[] {
   return liveMasters(connection, collector.topology).gaps;
 }
 
-/** The names of the fields in a path. */
 export function pathFieldsOf({ path }: Pick<Route, 'path'>): string[] {
   return Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => name);
 }

@@ -1,8 +1,8 @@
 /**
- * The reads that need more than a person's names: the waiting messages and traces of all teams share
- * a few topics, and a group may consume the topics of others. For a person with `names`, they run as
- * the dashboard's own user. So each must change nothing, return no body, and leave out what the
- * person may not see, which the connection's `isVisible` tells.
+ * Reads that need more rights than a person with limited `names` has. The delayed messages and traces
+ * of all teams share a few topics, and a group may consume the topics of other teams. For such a
+ * person, these reads run as the dashboard's own user. So each must change nothing, return no body, and
+ * leave out everything that the connection's `isVisible` rejects.
  */
 import * as admin from '../../admin/mod.ts';
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
@@ -20,7 +20,7 @@ export class Summaries {
     this.#wide = person.hasEverywhere('viewer') ? personal : own;
   }
 
-  /** The same reads, of the brokers that `connection` knows. */
+  /** Returns a copy that uses the brokers that `connection` knows. */
   withBrokersOf({ knownBrokers }: admin.Connection): Summaries {
     const known = knownBrokers && { knownBrokers };
     return new Summaries(
@@ -68,7 +68,7 @@ export class Summaries {
     return admin.previewGroupDeletion(this.#wide, group, deletion);
   }
 
-  /** Asks for the group as the person. The first master that answers decides. */
+  /** Checks access by querying the group with the person's rights. One master's success is enough. */
   async #requireAllowed(group: string): Promise<void> {
     if (this.#person.hasEverywhere('viewer')) return;
     requireGroupName(group);

@@ -1,4 +1,4 @@
-/** The rows of topics and groups without the names that a person may not see. */
+/** Filters the rows of topics and groups, so that a person sees only the allowed names. */
 import type { TopicRow } from '../../admin/mod.ts';
 import type { Person } from '../login/person.ts';
 import type { GroupWithTrend, Snapshot } from '../state/snapshot.ts';
@@ -7,7 +7,7 @@ export function visibleTopic(person: Person, row: TopicRow): TopicRow {
   return { ...row, groups: row.groups.filter((group) => person.may('viewer', group)) };
 }
 
-/** The topics of a group belong to its description, so they stay. */
+/** A visible group keeps all its topic names, because they are part of its description. */
 export function visibleGroups(
   snapshot: Snapshot,
   person: Person,

@@ -1,4 +1,4 @@
-/** The routes for messages that are not in their topic yet: delayed ones and open transactions. */
+/** The routes for messages that are not in their topic yet: delayed messages and open transactions. */
 import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
@@ -6,7 +6,7 @@ import { auditTopics } from './audited-reads.ts';
 import { gapsOf, type Route, route } from './route.ts';
 
 const ROWS_MAX = 200;
-/** A timer topic also holds all delivered timer messages, which may be many millions. */
+/** The read is limited, because a timer topic also holds delivered messages, possibly millions. */
 const TIMER_READS_MAX = 100_000;
 const LEVEL_READS_MAX = 50_000;
 const KEEP_MS = 5000;
@@ -24,7 +24,7 @@ export const waitingRoutes: readonly Route[] = [
       const gaps = gapsOf(call);
       const accepts = (one: string): boolean =>
         (topic !== undefined || isRetryTopic(one) === (kind === 'retries')) &&
-        // In this topic, brokers note what POP consumers hold.
+        // Skips the revive topic, in which brokers track popped messages.
         !one.startsWith(reviveTopic(''));
       const key = ['delayed', topic, kind, gaps.length];
       const { messages, isCut } = await reads.read(key, KEEP_MS, () =>

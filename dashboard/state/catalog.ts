@@ -1,9 +1,9 @@
-/** The rows of all topics or all groups of one reading: to look up, and to sort, filter and page. */
+/** All topics or all groups from one survey, with lookup, sorting, filtering and paging. */
 
 type Sortable = string | number | boolean | null;
 
 export interface PageQuery<Column> {
-  /** A part of the name, in any case. */
+  /** A part of the name. Case is ignored. */
   readonly search?: string | undefined;
   readonly sort: Column;
   readonly isDescending: boolean;
@@ -35,7 +35,7 @@ export class Catalog<Row, Column extends string> {
     return this.#byName.get(name);
   }
 
-  /** Unknown values come last in both directions. */
+  /** Unknown values come last, whether the order is ascending or descending. */
   sorted(column: Column, isDescending: boolean): readonly Row[] {
     const key = `${column} ${isDescending}`;
     const known = this.#orders.get(key);

@@ -1,7 +1,7 @@
 /**
- * Reads the cluster in two loops, whether or not anybody looks: the brokers often, all topics and
- * groups less often. Lists and the overview are served from the latest readings, so their cost for
- * the brokers does not depend on the number of viewers.
+ * Polls the cluster in two loops, even if nobody is watching: the brokers often, and all topics and
+ * groups less often. Lists and the overview are served from the latest results, so the load on the
+ * brokers does not depend on the number of viewers.
  */
 import { type Finding, findProblems, type Surveyor, type Topology } from '../../admin/mod.ts';
 import type { Clock, Runtime, Timer } from '../../runtime/mod.ts';
@@ -12,14 +12,14 @@ import type { Tenants } from './tenants.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
-/** The period grows by `TOPOLOGY_MS` for every 100 broker groups, up to one step of the charts. */
+/** Each 100 broker groups add `TOPOLOGY_MS` to the polling period, up to one step of the charts. */
 const GROUPS_A_PERIOD = 100;
-/** Every this many topics and groups add `TABLES_MS` to the period, to limit the brokers' work. */
+/** For this many topics and groups, `TABLES_MS` is added to the polling period, to limit the load. */
 const ROWS_A_PERIOD = 12_000;
 const PERIODS_MAX = 12;
-/** Charts are kept for this many of the busiest topics, and of the groups that are furthest behind. */
+/** Number of the busiest topics, and of the groups with the most lag, that have charts. */
 const CHARTED_MAX = 60;
-/** Charts are also kept for this many topics and groups that somebody has looked at. */
+/** Number of additional topics and groups that have charts because somebody has viewed them. */
 const WATCHED_MAX = 200;
 const TENANTS_MAX = 1000;
 
@@ -33,7 +33,6 @@ type Source = Pick<Surveyor, 'readTopology' | 'readTables'>;
 
 export class Collector {
   readonly history = new History();
-  /** By the name of a tenant. */
   readonly tenantHistory = new History(TENANTS_MAX);
   readonly #clock: Clock;
   readonly #internalErrors: Runtime['internalErrors'];
@@ -59,7 +58,7 @@ export class Collector {
     this.#snapshot = snapshot;
   }
 
-  /** Resolves after the first reading, even if no server has answered. */
+  /** Resolves after the first survey, even if no server has answered. */
   static async start(runtime: Runtime, source: Source): Promise<Collector> {
     const topology = await source.readTopology();
     const snapshot = new Snapshot(await source.readTables(topology));
@@ -91,7 +90,7 @@ export class Collector {
     return this.#topology;
   }
 
-  /** Calls `listener` after each reading, until the returned function is called. */
+  /** Calls `listener` after each survey, until the returned function is called. */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -101,7 +100,7 @@ export class Collector {
     this.#tenants = tenants;
   }
 
-  /** Keeps the history of a topic or group from now on. */
+  /** Starts recording the chart history of a topic or group. */
   watch(type: 'topic' | 'group', name: string): void {
     const subject = `${type}/${name}`;
     const isNew = !this.#watched.delete(subject);
@@ -112,7 +111,7 @@ export class Collector {
     if (isNew) this.#chart(subject);
   }
 
-  /** Resolves after a reading of the tables that began after this call. One runs at a time. */
+  /** Resolves after a survey of the tables that began after this call. Surveys never overlap. */
   refresh(): Promise<void> {
     this.#nextReading ??= this.#reading.then(() => {
       this.#nextReading = undefined;
@@ -128,7 +127,7 @@ export class Collector {
     this.#tablesTimer?.cancel();
   }
 
-  /** After a bug in either loop, the last reading stays, and the loop goes on. */
+  /** If a bug throws in either loop, the last result is kept and the loop continues. */
   async #readTopology(): Promise<void> {
     const startMs = this.#clock.monotonicMs();
     await this.#replaceTopology().catch((error: unknown) =>
@@ -168,7 +167,7 @@ export class Collector {
     this.#publish();
   }
 
-  /** At the start of the next step of the charts, so that each step gets a value. */
+  /** Schedules the next survey for the start of a chart step, so that each step gets a value. */
   #planTables(): void {
     if (this.#isStopped) return;
     const pauseMs = this.#periods * TABLES_MS - (this.#clock.wallMs() % TABLES_MS) + TOPOLOGY_MS;
@@ -221,10 +220,10 @@ export class Collector {
     this.#addReading(subject, 'lag' in row ? { ...rates, lag: row.lag } : rates);
   }
 
-  /** A reading fills all steps since the previous reading, unless that was longer ago than planned. */
+  /** Fills the chart steps since the previous survey with these figures, for at most two periods. */
   #addReading(subject: string, figures: Figures, history = this.history): void {
     const { gaps, timestamp } = this.#snapshot.tables;
-    // An incomplete sum would look as if the lag had fallen.
+    // Skips a survey that lacks brokers, because a partial sum would look like falling lag.
     if (gaps.length > 0) return;
     const first = Math.max(this.#formerTimestamp, timestamp - 2 * this.#periods * TABLES_MS);
     for (let at = first + TABLES_MS; at < timestamp; at += TABLES_MS) {
@@ -241,7 +240,7 @@ function mastersOf({ brokerGroups }: Topology): string {
   return masters.map(({ address }) => address).join();
 }
 
-/** The rates that brokers report about themselves. They include the brokers' own topics. */
+/** The rates that brokers report about themselves. They include the brokers' internal topics. */
 export function ratesOf(groups: Topology['brokerGroups']) {
   const all = groups.flatMap(({ replicas }) => replicas);
   return {

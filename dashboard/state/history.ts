@@ -1,8 +1,9 @@
 /**
  * The recent values of all broker groups and of a few hundred other subjects, for charts. Each figure
- * has a fine ring for ten minutes and a coarse ring for a day. A step without a value stays a gap.
+ * has two ring buffers: ten minutes at a fine resolution, and a day at a coarse one. A step without a
+ * value stays empty.
  *
- * Bound: `subjectsMax` subjects of about 20 KiB. Beyond that, the subject that was updated longest ago
+ * Bound: `subjectsMax` subjects of about 20 KiB each. Beyond that, the least recently updated subject
  * is dropped.
  */
 
@@ -12,7 +13,7 @@ const SPANS = {
   '1d': { stepMs: 60_000, steps: 1440 },
 } as const;
 export const SUBJECTS_MAX = 500;
-/** A value that is older than this means that the clock was set back. */
+/** If a new value is further in the past than this, the clock must have been set back. */
 const LATE_MS_MAX = 180_000;
 
 export type Span = keyof typeof SPANS;
@@ -66,12 +67,12 @@ export class History {
   }
 }
 
-/** Null if no value is known. */
+/** Sums the known values. Returns null if no value is known. */
 export function sumOf(values: readonly (number | null)[]): number | null {
   return values.reduce((sum, value) => (value === null ? sum : (sum ?? 0) + value), null);
 }
 
-/** The mean of the values of each step. */
+/** A ring buffer that holds the mean value of each time step. */
 class Ring {
   readonly #stepMs: number;
   readonly #means: Float32Array;
@@ -89,7 +90,7 @@ class Ring {
     // A late value is dropped.
     if (step < this.#step && (this.#step - step) * this.#stepMs < LATE_MS_MAX) return;
     if (step !== this.#step) {
-      // If the clock was set back, nothing is at its right place any more.
+      // If the clock was set back, all stored values have wrong times and are cleared.
       const skipped = step < this.#step ? length : Math.min(step - this.#step, length);
       for (let back = 0; back < skipped; back++) this.#means[(step - back) % length] = Number.NaN;
       this.#step = step;

@@ -1,6 +1,6 @@
 /**
- * What the operator manages, from a file that it writes. The operator would undo changes to these
- * things. The file is JSON, or for a long list the gzip of that JSON in base64.
+ * The objects that the operator manages, read from a file that the operator writes. The operator would
+ * undo changes to these objects. The file contains JSON or, for a long list, gzipped JSON in base64.
  */
 import { gunzipSync } from 'node:zlib';
 import type { Runtime } from '../../runtime/mod.ts';
@@ -24,7 +24,7 @@ const JSON_BYTES_MAX = 64 * 1024 * 1024;
 const KINDS = { topics: 'topic', groups: 'consumergroup', users: 'user' } as const;
 
 export interface ManagedObject {
-  /** Such as `topic`. */
+  /** The kind of the Kubernetes object, such as `topic`. */
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
@@ -38,7 +38,7 @@ export class Managed {
     this.#file = path === '' ? undefined : new WatchedFile(runtime, path, parse);
   }
 
-  /** The object with the settings of all servers. */
+  /** The Kubernetes object that defines the settings of all servers. */
   get cluster(): ManagedObject | undefined {
     return objectOf('rocketmqcluster', this.#file?.value.cluster);
   }
@@ -49,7 +49,7 @@ export class Managed {
   }
 }
 
-/** Such as `topic/orders`. */
+/** Returns a name such as `topic/orders`. */
 export function nameOfObject(found: ManagedObject | undefined): string | null {
   return found === undefined ? null : `${found.kind}/${found.name}`;
 }

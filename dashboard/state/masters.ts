@@ -1,4 +1,4 @@
-/** Asks the masters of the latest reading. A silent master is named, and not waited for. */
+/** Queries the masters from the latest survey. An unreachable master is reported, not waited for. */
 import {
   type BrokerProcess,
   type Connection,
@@ -10,7 +10,7 @@ import {
 import { type ClusterInfo, NetworkError, RemoteRefusal } from '../../client/mod.ts';
 
 export interface LiveMasters extends Masters {
-  /** The broker groups without a master that answers. */
+  /** The broker groups that have no reachable master. */
   readonly gaps: readonly Gap[];
 }
 
@@ -27,7 +27,7 @@ export function liveMasters(connection: Connection, { brokerGroups }: Topology):
   return { ...withMasters(connection, all), gaps };
 }
 
-/** A connection whose operations use the brokers of the latest reading, and ask no name server for them. */
+/** Returns a connection that takes its brokers from the latest survey, not from the name servers. */
 export function withKnownBrokers(connection: Connection, topologyOf: () => Topology): Connection {
   const knownBrokers = (): ClusterInfo => {
     const { brokerGroups } = topologyOf();
@@ -48,7 +48,7 @@ export function withKnownBrokers(connection: Connection, topologyOf: () => Topol
   return { ...connection, knownBrokers };
 }
 
-/** Joins the answers of the masters that answer. */
+/** Merges the answers of all reachable masters. */
 export async function gather<T>(
   masters: LiveMasters,
   question: (master: BrokerProcess) => Promise<readonly T[]>,

@@ -1,8 +1,9 @@
 /**
- * A connection for each person, which names the person in every request. All clients that are started
- * on the connection's runtime do the same.
+ * Keeps a connection for each person, which identifies the person in every request. So do all clients
+ * that are started on the connection's runtime.
  *
- * Bound: `CONNECTIONS_MAX`; more people are refused until a connection has been unused for `IDLE_MS`.
+ * Bound: `CONNECTIONS_MAX`. Further people are refused until a connection has been unused for
+ * `IDLE_MS`.
  */
 import { type Connection, connect } from '../../admin/mod.ts';
 import type { Credentials } from '../../client/mod.ts';
@@ -11,7 +12,7 @@ import type { Timer } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 
 const CONNECTIONS_MAX = 1000;
-/** Longer than a preview is kept. */
+/** Must be longer than the lifetime of a preview. */
 const IDLE_MS = 900_000;
 const SWEEP_MS = 60_000;
 
@@ -36,9 +37,9 @@ export class PersonConnections {
     );
   }
 
-  /** `person` is the field that names the person and the rules. */
+  /** `person` is the value of the request field that holds the person's name and rules. */
   of(person: string): Connection {
-    // Without a user, the dashboard has no more rights than anybody.
+    // If the dashboard has no credentials, it has no special rights to restrict.
     if (this.#credentials === undefined) return this.#own;
     const kept = this.#kept.get(person) ?? this.#open(person, this.#credentials);
     kept.usedMs = this.#own.runtime.clock.monotonicMs();
@@ -61,7 +62,7 @@ export class PersonConnections {
       get accessKey() {
         return user.accessKey;
       },
-      // The key is read for each request, so a long job or export keeps its connection.
+      // Each request reads the key and so marks the connection as used. This keeps long jobs alive.
       get secretKey() {
         use.usedMs = runtime.clock.monotonicMs();
         return user.secretKey;

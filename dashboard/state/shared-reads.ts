@@ -1,13 +1,13 @@
 /**
- * Reads of the cluster that pages ask for. Callers with the same key share one read, and
- * only a few reads run at a time, so that many viewers cannot load the brokers or fill the memory.
+ * Caches the reads that pages request from the cluster. Callers with the same key share one read, and
+ * only a few reads run at a time. So many viewers cannot overload the brokers or fill the memory.
  */
 import type { Clock } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 
 const RUNNING_MAX = 16;
 const WAITING_MAX = 200;
-/** Running and waiting reads of one tenant's people. */
+/** Maximum number of running and waiting reads for the people of one tenant. */
 const OF_TENANT_MAX = 48;
 const BUSY = 'Too many requests wait for the brokers: try again later';
 const KEPT_MAX = 200;
@@ -23,7 +23,7 @@ export class SharedReads {
     this.#clock = clock;
   }
 
-  /** A result or error serves all callers with this key, until `keepMs` after its arrival. */
+  /** All callers with this key share one result or error, until `keepMs` after it has arrived. */
   read<T>(
     key: readonly unknown[],
     keepMs: number,
@@ -46,7 +46,7 @@ export class SharedReads {
     return result;
   }
 
-  /** After a change of the cluster. */
+  /** Clears the cache. Call this after changing the cluster. */
   forget(): void {
     this.#reads.clear();
   }

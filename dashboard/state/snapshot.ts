@@ -1,9 +1,9 @@
-/** One reading of all topics and groups, prepared for the pages. */
+/** One survey of all topics and groups, prepared for the pages. */
 import { type GroupRow, type Tables, type TopicRow } from '../../admin/mod.ts';
 import { groupsOfRetries } from '../../protocol/mod.ts';
 import { Catalog } from './catalog.ts';
 
-/** A trend needs readings that are at least this far apart, and looks back about a minute. */
+/** A trend needs two surveys that are at least this far apart. It looks back about a minute. */
 const TREND_MS_MIN = 4000;
 const TREND_MS_MAX = 60_000;
 
@@ -29,7 +29,7 @@ export const GROUP_COLUMNS = {
   deadLetters: (row: GroupRow) => row.deadLetters,
 };
 
-/** The lags of one reading, in the order of `names`. NaN is not known. */
+/** The lag of each group in one survey. `places` maps a name to its index. NaN means unknown. */
 interface Lags {
   readonly timestamp: number;
   readonly places: ReadonlyMap<string, number>;
@@ -40,9 +40,9 @@ export class Snapshot {
   readonly tables: Tables;
   readonly topics: Catalog<TopicRow, keyof typeof TOPIC_COLUMNS>;
   readonly groups: Catalog<GroupRow, keyof typeof GROUP_COLUMNS>;
-  /** The rates of the applications' topics. Undefined if brokers, such as Java's, do not report them. */
+  /** The rates of the applications' topics. Undefined if brokers (such as Java's) do not report them. */
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number } | undefined;
-  /** The oldest comes first; the last entry is from this reading. */
+  /** Oldest first. The last entry is from this survey. */
   readonly #lags: readonly Lags[];
 
   constructor(tables: Tables, before?: Snapshot) {
@@ -51,7 +51,7 @@ export class Snapshot {
     this.groups = new Catalog(tables.groups, GROUP_COLUMNS);
     this.rates = findRates(tables);
     const earlier = before === undefined ? [] : before.#lags;
-    // The lag jumps when a broker stops answering or answers again.
+    // Surveys are comparable only if the same brokers answered. Otherwise the lag would jump.
     const isComparable = gapsOf(tables) === (before && gapsOf(before.tables));
     const recent = earlier.filter(
       (one) => tables.timestamp - one.timestamp <= TREND_MS_MAX || one === earlier.at(-1),
@@ -59,7 +59,7 @@ export class Snapshot {
     this.#lags = [...(isComparable ? recent : []), lagsOf(tables, earlier.at(-1))];
   }
 
-  /** The owners that the brokers report. For other brokers, such as Java's, the same rule runs here. */
+  /** The groups that own a retry topic. Computed here if the brokers (Java's) do not report them. */
   ownersOf(retries: string): readonly string[] {
     const told = this.tables.retryOwners?.get(retries);
     return told ?? groupsOfRetries(retries, this.topics.find(retries)?.groups ?? []);
@@ -91,7 +91,7 @@ function gapsOf({ gaps }: Tables): string {
   return gaps.map(({ brokerName }) => brokerName).join();
 }
 
-/** Readings with the same groups share their names. */
+/** Reuses the previous survey's index of names if the groups are the same. */
 function lagsOf({ groups, timestamp }: Tables, last: Lags | undefined): Lags {
   const known = last?.places;
   const isSame =

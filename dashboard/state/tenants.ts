@@ -1,6 +1,7 @@
 /**
- * The tenants of the cluster, read from all masters every few seconds. Fails closed: a tenant has only
- * the prefixes and grants on which the masters agree, and none after `STALE_MS` without an answer.
+ * The tenants of the cluster, read from all masters every few seconds. When in doubt, access is denied:
+ * a tenant has only the prefixes and grants on which the masters agree, and none if no master has
+ * answered for `STALE_MS`.
  */
 import { clusterUseOf } from '../../client/mod.ts';
 import type { TenantInfo, TenantLimit } from '../../protocol/bodies/mod.ts';
@@ -10,7 +11,7 @@ import { gather, type LiveMasters } from './masters.ts';
 
 const PERIOD_MS = 5000;
 const STALE_MS = 30_000;
-/** Limited, because each call for a person names the granted topics. */
+/** Maximum number of granted topics per tenant, because every call for a person lists them all. */
 const RECEIVED_MAX = 200;
 
 export class Tenants {
@@ -19,7 +20,7 @@ export class Tenants {
   readonly #timer: Timer;
   #all: ReadonlyMap<string, TenantInfo> = new Map();
   #received: ReadonlyMap<string, readonly GrantedTopic[]> = new Map();
-  /** When the reading of `#all` began. */
+  /** The time at which the request for `#all` was started. */
   #readMs = -Infinity;
 
   constructor(runtime: Runtime, masters: () => LiveMasters) {
@@ -32,7 +33,7 @@ export class Tenants {
     return this.#runtime.clock.monotonicMs() - this.#readMs < STALE_MS ? this.#all : new Map();
   }
 
-  /** What the people of a tenant reach now. */
+  /** The prefixes and granted topics that a tenant's people can access now. */
   reachOf(tenant = '') {
     const prefixes = this.all.get(tenant)?.prefixes;
     return { prefixes, received: prefixes && this.#received.get(tenant) };
@@ -44,7 +45,7 @@ export class Tenants {
     );
   }
 
-  /** Empty while a broker group is silent, because a part of a sum would mislead. */
+  /** Reads the tenants' usage. Empty if a broker group does not answer: a partial sum would mislead. */
   async readUse(): Promise<ReadonlyMap<string, Record<TenantLimit, number>>> {
     const masters = this.#masters();
     const { gaps, rows } = await gather(masters, async ({ address }) => [
@@ -70,7 +71,9 @@ export class Tenants {
   }
 }
 
-/** A master without any tenant, such as an older or a new master, is ignored. */
+/**
+ * Keeps what all masters agree on. Ignores a master with no tenants (an old version or a new master).
+ */
 export function agreedTenants(
   answers: readonly (readonly TenantInfo[])[],
 ): Map<string, TenantInfo> {
@@ -91,7 +94,7 @@ export function agreedTenants(
   return agreed;
 }
 
-/** By receiver. Owners with few grants come first, so that no owner can push out other owners. */
+/** The grants by receiving tenant. Owners with few grants come first, so none can crowd out others. */
 export function usableGrants(tenants: readonly TenantInfo[]): Map<string, GrantedTopic[]> {
   const owners = new Map(
     tenants.flatMap(({ given, name }) => given.map(({ topic }) => [topic, name])),

@@ -1,4 +1,4 @@
-/** The address of a view is what follows `#`: a path and a query. So the page works under any prefix. */
+/** A view's address is the path and query after `#` in the URL, so the page works under any prefix. */
 import { Store, useStore } from './store.ts';
 
 export type Query = Readonly<Record<string, string | number | undefined>>;
@@ -51,7 +51,7 @@ function readView(): View {
   };
 }
 
-/** People type names such as `%RETRY%billing` without encoding them. */
+/** Tolerates invalid escapes, because people type names such as `%RETRY%billing` unencoded. */
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part);

@@ -1,4 +1,4 @@
-/** Calls the HTTP API, and keeps what a view has read current. */
+/** Calls the HTTP API, and keeps the data of the views up to date. */
 import { useEffect, useState } from 'preact/hooks';
 import { allowsUse, ROLES, type Role, type TopicUse } from '../api/roles.ts';
 import type { Session } from './answers.ts';
@@ -15,17 +15,17 @@ export class Problem extends Error {
 }
 
 export interface Reading<T> {
-  /** The data stays while a newer answer is read, and if that read fails. */
+  /** The last data is kept while a newer answer is loading, and if loading fails. */
   readonly data?: T | undefined;
   readonly problem?: Problem | undefined;
   readonly isLoading: boolean;
 }
 
 export const session = new Store<Session | undefined>(undefined);
-/** Counts the changes that this page has made. Each change makes all views read again. */
+/** Counts the changes that this page has made. Each change makes all views reload their data. */
 export const changes = new Store(0);
 
-/** `address` comes from `addressOf`. With a body it is a POST. Rejects with a `Problem`. */
+/** Calls the API at an `addressOf` address, with POST if there is a body. Rejects with a `Problem`. */
 export async function call<T>(address: string, body?: object, signal?: AbortSignal): Promise<T> {
   const post = body && {
     method: 'POST',
@@ -46,7 +46,7 @@ export async function call<T>(address: string, body?: object, signal?: AbortSign
   throw new Problem(code, message);
 }
 
-/** Reads `address`, and again every `refreshMs` while the page is visible. */
+/** Loads `address`, and reloads it every `refreshMs` while the page is visible. */
 export function useApi<T>(address: string | undefined, refreshMs?: number): Reading<T> {
   const [reading, setReading] = useState<Omit<Reading<T>, 'isLoading'> & { address?: string }>({});
   const changeCount = useStore(changes);
@@ -80,8 +80,8 @@ export function useApi<T>(address: string | undefined, refreshMs?: number): Read
 }
 
 /**
- * Whether the server would let the person use a role: for a topic or group, or else for all names.
- * With `use`, a topic that is granted to the person's tenant counts too.
+ * Whether the person has a role for a topic or group, or for all names if `name` is left out. If `use`
+ * is given, a topic that is granted to the person's tenant counts too.
  */
 export function may(role: Role, name?: string, use?: TopicUse): boolean {
   const owner = name?.replace(/^%(?:RETRY|DLQ)%/, '');
@@ -97,7 +97,7 @@ export function may(role: Role, name?: string, use?: TopicUse): boolean {
   );
 }
 
-/** Like `may`, for an action. The name `''` stands for any name that the person has. */
+/** Like `may`, but false in read-only mode. The name `''` means "for at least one name". */
 export function mayChange(role: Role, name?: string, use?: TopicUse): boolean {
   return session.value?.isReadOnly === false && may(role, name, use);
 }
@@ -109,7 +109,7 @@ export function tenantsOf(role: Role): string[] {
   return [...new Set(enough.flatMap(({ tenant }) => tenant ?? []))];
 }
 
-/** Whether the person may change the users and grants of this tenant, or of any tenant. */
+/** Whether the person may change this tenant's users and grants, or some tenant's if none is given. */
 export function mayAdminister(tenant?: string): boolean {
   const isAdmin = may('admin') || tenantsOf('admin').some((one) => one === (tenant ?? one));
   return session.value?.isReadOnly === false && isAdmin;

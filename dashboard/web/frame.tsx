@@ -1,4 +1,4 @@
-/** What surrounds every page: navigation, search, the state of the connection, and preferences. */
+/** The frame around every page: navigation, search, the connection state, and preferences. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { ActionDialog } from './actions/dialog.tsx';
@@ -36,7 +36,7 @@ interface Section {
   readonly draw: (names: readonly string[]) => ComponentChildren;
 }
 
-/** By the first part of the path. */
+/** The sections of the page, by the first segment of the path. */
 const SECTIONS: Readonly<Record<string, Section>> = {
   '': { title: 'Overview', icon: 'overview', draw: () => <OverviewPage /> },
   brokers: {

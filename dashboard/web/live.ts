@@ -1,19 +1,19 @@
 /**
- * The overview, kept current by one stream of events. A hidden tab closes its stream, because a
+ * Keeps the overview up to date with one event stream. A hidden tab closes its stream, because a
  * browser opens only six connections to a host.
  */
 import type { Overview, Session } from './answers.ts';
 import { call, session } from './api.ts';
 import { Store } from './store.ts';
 
-/** The server sends at least every two seconds. */
+/** After this long without an event, the stream counts as broken. The server sends every 2 s. */
 const SILENCE_MS = 6000;
 const RETRY_MS = 1500;
 
 export const overview = new Store<Overview | undefined>(undefined);
 export const isOffline = new Store(false);
 
-/** Follows the cluster until the returned function is called. */
+/** Receives updates of the overview until the returned function is called. */
 export function followCluster(): () => void {
   let source: EventSource | undefined;
   let timer: number | undefined;
@@ -25,7 +25,7 @@ export function followCluster(): () => void {
     close();
     isOffline.set(true);
     timer = setTimeout(open, RETRY_MS);
-    // The stream does not tell why it was refused.
+    // Checks whether the session has ended, because the stream does not say why it was refused.
     call<Session>('/session').then(
       (current) => current.person === null && session.set(current),
       () => undefined,
@@ -44,7 +44,7 @@ export function followCluster(): () => void {
       if (isOffline.value) isOffline.set(false);
       show(JSON.parse(data) as Overview);
     });
-    // The server ends each stream after a while.
+    // Reconnects at once if the stream has worked, because the server ends each stream after a while.
     source.addEventListener('error', () => (hasWorked ? open() : fail()));
   }
   document.addEventListener('visibilitychange', open);
@@ -56,7 +56,7 @@ export function followCluster(): () => void {
   };
 }
 
-/** The prefixes of a tenant may change while its people are logged in. */
+/** Also updates the session, because a tenant's prefixes may change while a person is logged in. */
 function show(next: Overview): void {
   overview.set(next);
   const [current, { grants }] = [session.value, next];

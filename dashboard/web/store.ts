@@ -1,4 +1,4 @@
-/** A value that several components show. Its users are drawn again when it changes. */
+/** A value that several components show. They are rendered again when it changes. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 
 export class Store<T> {
@@ -30,7 +30,7 @@ export function useStore<T>(store: Store<T>): T {
   return store.value;
 }
 
-/** A choice of the person that the browser remembers. `usual` applies until the person chooses. */
+/** A preference that is saved in the browser. `usual` is its default. */
 export function preference<T extends string>(
   key: string,
   choices: readonly T[],
@@ -42,7 +42,7 @@ export function preference<T extends string>(
   return store;
 }
 
-/** Browsers may forbid the storage. */
+/** Ignores errors, because a browser may forbid access to local storage. */
 function attempt<T>(use: () => T): T | undefined {
   try {
     return use();

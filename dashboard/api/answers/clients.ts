@@ -48,7 +48,7 @@ export const topic = object({
 
 export const liteTopics = object({
   count: number,
-  /** With a name: the brokers that have that lite topic, and the one that gets its new messages. */
+  /** If a name is given: the brokers that have that lite topic, or that get its new messages. */
   places: list(
     object({
       brokerName: text,
@@ -139,7 +139,7 @@ export const group = object({
     }),
   ),
   canary: optional(canary),
-  /** Only for a group that consumes lite topics: the ones with the largest and the oldest lag. */
+  /** Only for a group that consumes lite topics: the lite topics with the largest and oldest lag. */
   lite: optional(
     object({
       parentTopic: text,

@@ -1,4 +1,4 @@
-/** The answers about a cluster as a whole. Times are milliseconds since 1970; null is not known. */
+/** The answers about a cluster as a whole. Times are milliseconds since 1970. Null means unknown. */
 
 import Type, { type TSchema } from 'typebox';
 import { ROLES } from '../roles.ts';
@@ -33,7 +33,7 @@ export function pageOf<T extends TSchema>(row: T) {
   return object({ timestamp: number, rows: list(row), total: number, gaps });
 }
 
-/** The `names` and `received` topics of a tenant are empty in the session, and current in the overview. */
+/** A tenant's `names` and `received` are empty in the session. The overview has the current values. */
 const grants = list(
   object({
     role: oneOf(...ROLES),
@@ -147,7 +147,7 @@ export const groupRow = object({
   isEnabled: flag,
   lag: figure,
   lagMs: figure,
-  /** How fast the lag has grown in the last minute; negative if the group catches up. */
+  /** How fast the lag has grown in the last minute. Negative if the group is catching up. */
   lagPerSecond: figure,
   inPerSecond: figure,
   outPerSecond: figure,
@@ -164,7 +164,7 @@ export const overview = object({
   brokerGroups: list(brokerGroup),
   events: list(replicaEvent),
   gaps,
-  /** The rate of the applications' topics, if the brokers report it; otherwise of all topics. */
+  /** The rate of the applications' topics. If the brokers do not report it, the rate of all topics. */
   inPerSecond: figure,
   outPerSecond: figure,
   topicCount: number,
@@ -174,7 +174,7 @@ export const overview = object({
   grants,
 });
 
-/** Value `i` of a series is for `startTimestamp + i * stepMs`. Null is a gap. */
+/** Value `i` of a series is for the time `startTimestamp + i * stepMs`. Null means no data. */
 export const history = object({
   startTimestamp: number,
   stepMs: number,
@@ -205,7 +205,7 @@ export const users = object({
       isManaged: flag,
       isTenantAdmin: flag,
       hasPassword: flag,
-      /** This field and the next two are empty if the user has no such value. */
+      /** This field and the next two are empty if they are not set for the user. */
       tenant: text,
       tokenSubject: text,
       certificateSubject: text,
@@ -233,7 +233,7 @@ export const tenants = object({
       name: text,
       prefixes: list(text),
       weight: number,
-      /** Without a limit, `limit` is null. */
+      /** `limit` is null if the tenant has no such limit. */
       limits: list(object({ name: text, limit: figure, use: figure })),
       given: topicGrants,
       received: topicGrants,

@@ -12,7 +12,7 @@ const summaryFields = {
   storeTimestamp: number,
   tag: orNull(text),
   keys: list(text),
-  /** Without a preview, the size as it is stored, which may be compressed. */
+  /** The size of the body. If there is no preview, this is the stored size, possibly compressed. */
   bodyBytes: number,
   /** The first 256 bytes; null for a person who may not read bodies. */
   preview: orNull(object({ text, isBinary: flag })),
@@ -21,14 +21,14 @@ const summaryFields = {
 export const messageSummary = object(summaryFields);
 
 const scanFields = {
-  /** Continues the list. */
+  /** Pass this value to get the next page. */
   cursor: text,
   hasMore: flag,
   /** How many messages were read to find the listed ones. */
   scanned: number,
   /** Why brokers have refused to read some of the queues. */
   refusals: list(text),
-  /** The store time of the topic's newest message. A live tail asks from this time on. */
+  /** The store time of the topic's newest message. A live tail continues from this time. */
   newestTimestamp: number,
   gaps,
 };
@@ -44,7 +44,7 @@ export const deadLetterList = object({
 
 export const messageHits = object({
   messages: list(messageSummary),
-  /** Continues the search in more topics, or with `by` in older messages; null at the end. */
+  /** Pass this to search more topics or, if `by` is set, older messages. Null at the end. */
   cursor: orNull(text),
   topicsLeft: number,
   topicCount: number,
@@ -62,7 +62,7 @@ export const message = object({
   reconsumeTimes: number,
   priority: orNull(text),
   liteTopic: orNull(text),
-  /** The OpenTelemetry trace. Only a sampled trace has a `url`, and only with the option `traceUrl`. */
+  /** The OpenTelemetry trace. `url` is set only if the trace is sampled and `traceUrl` is configured. */
   trace: orNull(object({ id: text, url: orNull(text) })),
   /** Why the body cannot be decompressed. It is then shown as it is stored. */
   bodyError: orNull(text),
@@ -107,7 +107,7 @@ const waitingFields = {
 
 export const delayedList = object({
   messages: list(object({ ...waitingFields, dueTimestamp: number, level: figure })),
-  /** Not all timer messages were read. */
+  /** True if not all timer messages were read. */
   isCut: flag,
   hasMore: flag,
   gaps,
@@ -124,18 +124,20 @@ export const change = object({
   name: text,
   before: orNull(text),
   after: orNull(text),
-  /** For an offset: how many messages are skipped, or repeated if it is negative. */
+  /** For an offset reset: the number of skipped messages. If negative, messages are repeated. */
   difference: figure,
 });
 
 export const preview = object({
-  /** Confirms the action within ten minutes. Null if the operator manages the subject. */
+  /**
+   * The id for confirming the action, valid for ten minutes. Null if the operator manages the target.
+   */
   id: orNull(text),
   notes: list(finding),
   changes: list(change),
-  /** The command that does the same. */
+  /** The equivalent `gantry admin` command. */
   command: text,
-  /** What to write into the manifest instead. */
+  /** If the operator manages the target: what to put into the manifest instead. */
   manifest: orNull(text),
 });
 
@@ -146,7 +148,7 @@ export const job = object({
   total: figure,
   notes: list(finding),
   error: orNull(text),
-  /** The input of the action `restore-offsets` that undoes this action. */
+  /** The input with which the action `restore-offsets` undoes this action. */
   undo: orNull(
     object({
       group: text,

@@ -16,10 +16,10 @@ export interface ActionForm {
   /** The name of the action in the API. */
   readonly action: string;
   readonly title: string;
-  /** Without fields, the preview comes at once. */
+  /** If there are no fields, the form is skipped and the preview is shown at once. */
   readonly fields?: readonly Field[];
   readonly inputOf: (entered: Input) => Input;
-  /** Where the page goes after the action has succeeded. */
+  /** Returns the address to navigate to after the action has succeeded. */
   readonly next?: (input: Input) => string;
 }
 
@@ -60,7 +60,7 @@ function Dialog({ form }: { readonly form: ActionForm }) {
   useLayoutEffect(() => {
     element.current?.showModal();
     if (fields.length === 0) ask();
-    // The dialog belongs to the view that it was opened in.
+    // Closes the dialog when the person navigates to another view.
     const leave = (): void => opened.set(undefined);
     addEventListener('hashchange', leave);
     return () => removeEventListener('hashchange', leave);
@@ -112,7 +112,7 @@ function Dialog({ form }: { readonly form: ActionForm }) {
   );
 }
 
-/** The name of what the action is about, unless the person enters it. */
+/** The name of the action's topic, group, user or broker, unless the person enters it in the form. */
 function subjectOf({ inputOf: fixedOf }: ActionForm): string {
   const { group, topic, user, brokerName } = fixedOf({});
   return [group, topic, user, brokerName].find((name) => typeof name === 'string') ?? '';
@@ -250,7 +250,7 @@ interface FormButtonsProps {
 }
 
 function FormButtons({ preview, title, isBusy, close, back }: FormButtonsProps) {
-  // The second click of a double click on Preview must not confirm.
+  // Delays confirming, so that a double click on Preview does not also confirm the action.
   const [read, setRead] = useState<Preview>();
   useEffect(() => {
     const timer = setTimeout(() => setRead(preview), READING_MS);

@@ -45,7 +45,7 @@ export function optionsOf(values: readonly string[]): Options {
   return values.map((value) => [value, value]);
 }
 
-/** Only if the name servers know several clusters. */
+/** A field for choosing the cluster, only if the name servers know several clusters. */
 function clusterFields(): Field[] {
   const clusters = [...new Set(overview.value?.brokerGroups.map(({ cluster }) => cluster))];
   return clusters.length > 1
@@ -346,7 +346,7 @@ export function createUser(): ActionForm {
   ]);
 }
 
-/** Sends the type, the state and what else the person has changed. A text that was emptied is removed. */
+/** Sends the type, the status and all changed fields. Clearing a text field removes its setting. */
 export function updateUser(row: Users['users'][number]): ActionForm {
   const { user, status } = row;
   const fields: Field[] = [

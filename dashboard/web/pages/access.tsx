@@ -1,4 +1,4 @@
-/** The pages for admins: the users of the brokers with their rules, and the audit of the dashboard. */
+/** The pages for admins: the brokers' users with their rules, and the dashboard's audit log. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { createUser, formOf, putRule, updateUser } from '../actions/forms.ts';
 import { useView } from '../address.ts';

@@ -1,4 +1,4 @@
-/** All servers, and one broker group. Both are live. */
+/** The page of all servers, and the page of one broker group. Both update live. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { changeMaster } from '../actions/forms.ts';
 import type { BrokerGroup, Overview, Replica } from '../answers.ts';

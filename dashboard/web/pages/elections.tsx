@@ -1,4 +1,4 @@
-/** The history of a broker group: a lane for each replica, and the same events as a table. */
+/** The history of a broker group: a timeline for each replica, and the same events as a table. */
 import type { BrokerGroup, ReplicaEvent } from '../answers.ts';
 import { Badge, Link, Time } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
@@ -68,12 +68,12 @@ export function EventTable({
 
 interface TimeLineProps {
   readonly group: BrokerGroup;
-  /** The newest comes first. */
+  /** Newest first. */
   readonly events: readonly ReplicaEvent[];
   readonly nowTimestamp: number;
 }
 
-/** Screen readers skip the time line, because the table beside it says the same. */
+/** Hidden from screen readers, because the table next to it has the same information. */
 export function TimeLine({ group, events, nowTimestamp }: TimeLineProps) {
   const recent = events.filter(({ timestamp }) => nowTimestamp - timestamp < SPAN_MS.max);
   const spanMs = Math.max(
@@ -123,7 +123,7 @@ export function TimeLine({ group, events, nowTimestamp }: TimeLineProps) {
   );
 }
 
-/** Who was the master at which time. Without an election, the master has had the role since its start. */
+/** The periods in which each broker was the master. With no election, it is master since it started. */
 function termsOf({ replicas }: BrokerGroup, events: readonly ReplicaEvent[], nowTimestamp: number) {
   const terms = [];
   let to = nowTimestamp;

@@ -53,7 +53,7 @@ export function Findings({ findings }: { readonly findings: readonly Finding[] }
   );
 }
 
-/** The worst verdict on a group. At most five groups have such a finding, and viewers share the reads. */
+/** Loads and shows a group's worst verdict. This is cheap: five groups at most, and shared reads. */
 function Cause({ group, generalAdvice }: Readonly<Record<'group' | 'generalAdvice', string>>) {
   const { data, problem, isLoading } = useApi<Group>(addressOf(['groups', group]), VERDICT_MS);
   if (isLoading) return <p>…</p>;

@@ -1,4 +1,4 @@
-/** One consumer group. The verdicts on why it is behind come first. */
+/** The page of one consumer group. It starts with the verdicts on why the group is behind. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { deleteGroup, resetOffsets, updateGroup } from '../actions/forms.ts';
 import { addressOf, linkTo, pathOfMessage } from '../address.ts';

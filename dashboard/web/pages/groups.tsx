@@ -13,7 +13,7 @@ import { type Column, orderOf, Pager, Table } from '../parts/table.tsx';
 import { showCount, showDuration, showRate, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 
-/** A group keeps up if its oldest waiting message is younger than this. */
+/** A group counts as up to date if its oldest waiting message is younger than this. */
 const CURRENT_MS = 5000;
 
 export function groupColumns() {
@@ -68,7 +68,7 @@ function Members({ row: { isEnabled, lag, members } }: { readonly row: GroupRow 
 }
 
 export function Trend({ row: { lag, lagMs, lagPerSecond } }: { readonly row: GroupRow }) {
-  // The rest of the group's lag may be on a silent broker.
+  // The state is unknown, because the group may have more lag on a broker that does not answer.
   if (overview.value?.gaps.length) return <>{UNKNOWN}</>;
   if (lag === 0 || (lagMs !== null && lagMs < CURRENT_MS)) {
     return <Badge tone="ok">{t('Up to date')}</Badge>;

@@ -1,4 +1,4 @@
-/** The members of a consumer group, and on request what their threads do. */
+/** The members of a consumer group and, on request, the stack traces of their threads. */
 import { addressOf, changeQuery, useView } from '../address.ts';
 import type { Group, Stacks } from '../answers.ts';
 import { may, useApi } from '../api.ts';

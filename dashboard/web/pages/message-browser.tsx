@@ -1,4 +1,4 @@
-/** The messages of a topic: the newest, those from a time on, those that match a filter, or a live tail. */
+/** Browses a topic's messages: the newest, from a given time, by filter, or as a live tail. */
 import { useEffect, useState } from 'preact/hooks';
 import { optionsOf } from '../actions/forms.ts';
 import { addressOf, changeQuery, type Query, useView } from '../address.ts';
@@ -110,7 +110,7 @@ function Pages({ topic, query }: Selection) {
   );
 }
 
-/** Asks for the newest messages again and again, so it never falls behind a busy topic. */
+/** The live tail. It polls for the newest messages, so it never falls behind a busy topic. */
 function Tail({ topic, query }: Selection) {
   const [reading, setReading] = useState<Reading<MessageList>>({ isLoading: true });
   const path = ['topics', topic, 'messages'];
@@ -121,7 +121,7 @@ function Tail({ topic, query }: Selection) {
     const read = async (): Promise<void> => {
       let problem: Problem | undefined;
       if (!document.hidden) {
-        // Without a filter, all viewers make the same request and share one read.
+        // Sends no start time if there is no filter, so that all viewers share one read on the server.
         const from = Object.values(query).some(Boolean) ? data?.newestTimestamp : undefined;
         try {
           data = joined(

@@ -60,7 +60,7 @@ function SearchForm({ query: { by, text, topic } }: { readonly query: Query }) {
   );
 }
 
-/** Goes on through the topics until it has found something, or the person stops it. */
+/** Searches topic after topic until it finds something, or the person stops it. */
 function Hits({ query }: { readonly query: Query }) {
   const [reading, setReading] = useState<Reading<MessageHits>>({ isLoading: true });
   const { data, isLoading } = reading;

@@ -1,4 +1,4 @@
-/** What all lists of messages share: their columns, their reading page by page, and their export. */
+/** What all lists of messages share: the columns, the paging and the export. */
 import { useEffect, useState } from 'preact/hooks';
 import { addressOf, linkTo, pathOfMessage, type Query } from '../address.ts';
 import type { MessageList, MessageSummary } from '../answers.ts';
@@ -10,7 +10,7 @@ import { showBytes, showCount } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 
 const PAGE_MESSAGES = 50;
-/** A scan for rare messages pauses after this many requests, until the person asks for more. */
+/** A filtered scan pauses after this many requests, until the person asks for more. */
 const REQUESTS_MAX = 10;
 
 export function keyOfMessage(message: MessageSummary): string {
@@ -64,7 +64,7 @@ export interface Scan<List> extends Reading<List> {
   readonly stop: () => void;
 }
 
-/** Reads until it has a page of messages. With a filter, that may take several requests. */
+/** Loads one page of messages. If there is a filter, that may take several requests. */
 export function useScan<List extends MessageList>(
   path: readonly string[],
   query: Query,

@@ -29,7 +29,7 @@ function Contents({ data }: { readonly data: Overview }) {
   const replicas = brokerGroups.flatMap((group) => group.replicas);
   const answering = replicas.filter(({ error }) => error === null).length;
   const { name, members, lag, lagMs, trend } = groupColumns();
-  // A server that was just found has no finding yet, and no answer either.
+  // Also checks the servers, because a newly found server that has not answered has no finding yet.
   const isWell =
     !useStore(isOffline) &&
     data.gaps.length === 0 &&

@@ -1,4 +1,4 @@
-/** The tenants of the person, or all of them: prefixes, limits with their use, and grants. */
+/** The person's tenants, or all tenants, with their prefixes, limits, usage and grants. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { formOf, putGrant, sendMessage } from '../actions/forms.ts';
 import { linkTo } from '../address.ts';
@@ -31,7 +31,7 @@ const LIMITS: Readonly<Record<string, Text>> = {
   receiveBytes: 'Bytes received in a second',
 };
 
-/** A single tenant is shown without a list before it. */
+/** If there is only one tenant, shows it directly instead of a list. */
 export function TenantsPage({ name }: { readonly name: string | undefined }) {
   const reading = useApi<Tenants>('/tenants', 5000);
   const rows = reading.data?.tenants.filter((one) => one.name === (name || one.name)) ?? [];
@@ -146,7 +146,7 @@ function Grants({ tenant: { name, given, received } }: { readonly tenant: Tenant
       />
     ),
   };
-  // A topic that is granted only with Pub has no page.
+  // Offers sending here, because a topic that is granted only for Pub has no page of its own.
   const sending: Column<Grant> = {
     title: t('Action'),
     kind: 'narrow',

@@ -1,4 +1,4 @@
-/** One topic: what flows through it, who reads and writes it, and what still waits. */
+/** The page of one topic: its traffic, its consumers and producers, and its waiting messages. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { deleteTopic, sendMessage, updateTopic } from '../actions/forms.ts';
 import { addressOf, linkTo } from '../address.ts';
@@ -103,7 +103,7 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
   );
 }
 
-/** A grant does not open these tabs. */
+/** The tabs that only the topic's owners see. A grant to another tenant does not show them. */
 function ownersTabsOf(topic: string) {
   if (!may('viewer', topic) && may('viewer', topic, 'Get')) return [];
   return [

@@ -73,7 +73,7 @@ export function TypeBadges({ row }: { readonly row: TopicRow }) {
   );
 }
 
-/** The offsets of a compacted topic also count the messages that were replaced. */
+/** For a compacted topic, shows an upper bound: the offsets also count replaced messages. */
 export function showStored(count: number | null, isCompacted: boolean | undefined): string {
   return isCompacted && count ? `≤ ${showCount(count)}` : showCount(count);
 }

@@ -1,4 +1,4 @@
-/** Messages that have not arrived yet: delayed messages and open transactions, of one topic or all. */
+/** Delayed messages and open transactions, for one topic or for all topics. */
 import { ActionButton } from '../actions/dialog.tsx';
 import { formOf } from '../actions/forms.ts';
 import { addressOf, linkTo, useView } from '../address.ts';
@@ -20,7 +20,7 @@ interface Selection {
   readonly topic?: string | undefined;
 }
 
-/** Each reading goes through a system topic of every broker. */
+/** Refreshes rarely, because each refresh scans a system topic on every broker. */
 const REFRESH_MS = 30_000;
 
 export function WaitingPage() {

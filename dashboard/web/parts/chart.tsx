@@ -18,10 +18,10 @@ interface PlotProps {
 }
 
 const SHORT = new Intl.NumberFormat('en', { notation: 'compact' });
-/** The newest steps may have no value yet. */
+/** How many steps to look back for the current value, because the newest steps may be empty. */
 const RECENT_STEPS = 3;
 
-/** `subject` selects a topic, group or broker group; without one it is the cluster. */
+/** `subject` selects a topic, group or broker group. The default is the whole cluster. */
 export function Charts({
   subject = {},
   hasLag,
@@ -139,7 +139,7 @@ function Line({
   );
 }
 
-/** The next round number whose half is round too. */
+/** Rounds up to 2, 4, 6, 8 or 10 times a power of ten, so that half of it is a round number too. */
 function roundUp(value: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(1, value)));
   return ([2, 4, 6, 8].find((step) => step * power >= value) ?? 10) * power;

@@ -1,4 +1,4 @@
-/** Controls whose values are part of the address of the view. */
+/** Filter controls whose values are stored in the view's address. */
 import { changeQuery, useView } from '../address.ts';
 
 export type Options = readonly (readonly [value: string, label: string])[];

@@ -1,4 +1,4 @@
-/** The fields of a form as data, and their values as the input of an API request. */
+/** Describes the fields of a form as data, and converts their values to the input of an API request. */
 import { showTime, showZone } from '../texts/format.ts';
 import { OptionList, type Options } from './filters.tsx';
 

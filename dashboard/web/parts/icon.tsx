@@ -1,4 +1,4 @@
-/** Line icons on a grid of 20 by 20. They only decorate: a text always says the same. */
+/** Line icons on a 20 by 20 grid. They are only decoration: a text always gives the same information. */
 
 const RING = 'M10 2.5a7.5 7.5 0 1 0 0 15 7.5 7.5 0 0 0 0-15Z';
 

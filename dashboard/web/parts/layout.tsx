@@ -1,4 +1,4 @@
-/** The blocks of which pages are made. */
+/** The building blocks of the pages. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { linkTo, useView } from '../address.ts';
@@ -15,13 +15,13 @@ interface Children {
 
 interface HeaderProps extends Children {
   readonly title: string;
-  /** The list that this page is a row of: its title and path. */
+  /** The title and path of the list page that this page belongs to. */
   readonly parent?: readonly [string, readonly string[]];
   readonly badges?: ComponentChildren;
   readonly hint?: string;
 }
 
-/** Its children are the page's buttons. */
+/** The children are the page's buttons. */
 export function PageHeader({ title, parent, badges, hint, children }: HeaderProps) {
   useEffect(() => {
     document.title = `${title} · Gantry`;
@@ -118,7 +118,7 @@ export function Tabs({
   );
 }
 
-/** 0 and null stand for never. */
+/** Shows a time. 0 and null mean "never". */
 export function Time({
   timestamp,
   isExact,
@@ -134,7 +134,7 @@ export function Time({
   );
 }
 
-/** Text of a user or a command, exactly as it is. */
+/** Shows user data or a command verbatim, with a button to copy it. */
 export function Code({ text, label }: { readonly text: string; readonly label: string }) {
   const [copied, setCopied] = useState('');
   const copy = (): void => void navigator.clipboard.writeText(text).then(() => setCopied(text));
@@ -168,7 +168,7 @@ export function Link({
   return <a href={linkTo([to, name])}>{name}</a>;
 }
 
-/** The first few of many links. */
+/** Shows only the first few links of a long list. */
 export function Links({
   to,
   names,

@@ -1,4 +1,4 @@
-/** The one search box: names of topics, groups, brokers and members, or an id or key of a message. */
+/** The global search box. It finds topics, groups, brokers and members, and messages by id or key. */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { addressOf, linkTo } from '../address.ts';
 import type { SearchHits } from '../answers.ts';
@@ -39,7 +39,7 @@ export function SearchBox() {
   const enter = async (): Promise<void> => {
     if (address === undefined) return;
     if (chosen !== undefined || !isLoading) return go(choices[chosen ?? 0]);
-    // Enter came before the answer for the pasted text.
+    // Enter was pressed before the results arrived, so fetch them and go to the first one.
     const { hits } = await call<SearchHits>(address).catch(() => ({ hits: [] }));
     return go(choicesOf(text, hits)[0]);
   };

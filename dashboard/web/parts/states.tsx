@@ -1,4 +1,4 @@
-/** What a view shows when it has no data, only a part, or an error. */
+/** What a view shows if it has no data, partial data, or an error. */
 import type { ComponentChildren } from 'preact';
 import type { Gaps } from '../answers.ts';
 import { changes, type Problem, type Reading } from '../api.ts';
@@ -75,7 +75,7 @@ export function Partial({ gaps }: { readonly gaps: Gaps }) {
   );
 }
 
-/** What an empty list says. With a silent broker, it is not known whether the list is empty. */
+/** The text for an empty list. If a broker does not answer, the list may not really be empty. */
 export function emptyText(gaps: Gaps, title: string): [string] {
   return [gaps.length === 0 ? title : t('None on the brokers that answer')];
 }
@@ -107,7 +107,7 @@ export function Loading() {
   );
 }
 
-/** If a later reading fails, the earlier data stays below the error. */
+/** If a refresh fails, the earlier data is still shown below the error. */
 export function Loaded<T>(props: {
   readonly reading: Reading<T>;
   readonly children: (data: T) => ComponentChildren;
@@ -127,7 +127,7 @@ export function Loaded<T>(props: {
   );
 }
 
-/** Says what a cluster of Java brokers cannot tell. */
+/** Shows a hint about the figures that Java brokers do not report. */
 export function JavaHint() {
   const isJava = useStore(overview)?.brokerGroups.some(
     ({ implementation }) => implementation === 'java',

@@ -1,4 +1,4 @@
-/** A table whose columns are data. The server sorts and pages long lists; other lists start cut off. */
+/** A table defined by column data. Unless the server pages a list, only its first rows show at first. */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { changeQuery } from '../address.ts';
@@ -12,7 +12,7 @@ export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
   readonly kind?: 'number' | 'mono' | 'narrow' | 'wide';
-  /** The name by which the API sorts. */
+  /** The column's name in the API's `sort` parameter. */
   readonly sort?: string;
 }
 
@@ -96,7 +96,7 @@ function Heading<Row>({
   );
 }
 
-/** The order that the query of a view asks for. Names ascend by default, and figures descend. */
+/** The sort order in a view's query. By default, names ascend and figures descend. */
 export function orderOf(query: Readonly<Record<string, string | undefined>>, usual: string): Order {
   const { sort = usual, order = sort === 'name' ? 'ascending' : 'descending' } = query;
   return { sort, order: order === 'ascending' ? order : 'descending' };

@@ -1,4 +1,4 @@
-/** Figures, times and findings as text in the chosen language. An unknown figure is a dash, never 0. */
+/** Formats figures, times and findings in the chosen language. An unknown figure is a dash, never 0. */
 import type { Finding } from '../answers.ts';
 import { CHINESE_NOTES } from './chinese-notes.ts';
 import { CHINESE_PROBLEMS } from './chinese-problems.ts';
@@ -42,7 +42,7 @@ export const showBytes = known((bytes) => {
   return `${showCount(bytes / 1024 ** power)} ${BYTE_UNITS[power]}`;
 });
 
-/** Local time as `2026-03-14 09:26:53.589`, which `length` cuts. */
+/** Formats local time as `2026-03-14 09:26:53.589`, truncated to `length` characters. */
 export function showTime(timestamp: number, length = 19): string {
   const date = new Date(timestamp - new Date(timestamp).getTimezoneOffset() * 60_000);
   return Number.isNaN(date.getTime())
@@ -50,7 +50,7 @@ export function showTime(timestamp: number, length = 19): string {
     : date.toISOString().replace('T', ' ').slice(0, length);
 }
 
-/** Such as `UTC+8`. */
+/** The local time zone, such as `UTC+8`. */
 export function showZone(timestamp = Date.now()): string {
   const minutes = -new Date(timestamp).getTimezoneOffset();
   if (minutes === 0) return 'UTC';
@@ -58,7 +58,7 @@ export function showZone(timestamp = Date.now()): string {
   return `UTC${minutes < 0 ? '−' : '+'}${hours}${rest === 0 ? '' : `:${rest}`}`;
 }
 
-/** In English these are the sentences of the server, which the command line prints too. */
+/** The texts of a finding. In English, these are the server's own texts, which the CLI prints too. */
 export function sentencesOf(finding: Finding, table: keyof typeof CHINESE_FINDINGS) {
   const rows: Readonly<Record<string, readonly [string, string] | undefined>> =
     CHINESE_FINDINGS[table];

@@ -15,12 +15,11 @@ export function t(text: Text, values: Readonly<Record<string, string>> = {}): st
   return fill(language.value === 'en' ? text : CHINESE[text], (name) => values[name]);
 }
 
-/** Replaces each `{name}`. */
 export function fill(template: string, valueOf: (name: string) => string | undefined): string {
   return template.replaceAll(/\{(\w+)\}/g, (whole, name: string) => valueOf(name) ?? whole);
 }
 
-/** A reason of a newer controller stays English. */
+/** Translates the reason for an election. An unknown reason, from a newer controller, stays English. */
 export function translateReason(reason: string): string {
   return language.value === 'en' ? reason : (CHINESE_REASONS[reason] ?? reason);
 }

@@ -21,7 +21,7 @@ import type { Runtime } from '../runtime/mod.ts';
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 8192 };
 
 export interface ConnectOptions {
-  /** host:port */
+  /** The addresses, as `host:port`. */
   readonly nameServers: readonly string[];
   readonly onProgress?: Connection['onProgress'];
 }

@@ -21,7 +21,6 @@ import { watchSecret } from './watched-file.ts';
 
 export interface DashboardFiles {
   readonly version: string;
-  /** The folder with the built page. */
   readonly pageFolder: string;
 }
 

@@ -24,7 +24,6 @@ export class Latencies {
     this.count++;
   }
 
-  /** Null if nothing was added. */
   get percentiles(): Percentiles | null {
     if (this.count === 0) return null;
     return { p50Ms: this.#at(0.5), p99Ms: this.#at(0.99), maxMs: this.#maxMs };

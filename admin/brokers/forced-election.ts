@@ -13,7 +13,7 @@ export interface ForcedElectionRequest {
 
 export interface ForcedElectionPreview extends ForcedElection, ElectionLoss {
   readonly brokerName: string;
-  /** The leading controller. */
+  /** The address of the leading controller. */
   readonly controller: string;
 }
 

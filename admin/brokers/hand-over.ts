@@ -10,7 +10,6 @@ export interface HandOverRequest extends ClusterSelection {
 }
 
 export interface HandOverPreview {
-  /** The masters that will step down. */
   readonly masters: readonly BrokerProcess[];
   readonly to: number | undefined;
 }

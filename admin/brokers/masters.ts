@@ -9,7 +9,7 @@ import { type BrokerProcess, type ClusterSelection, requireMasters } from './sel
 export interface Masters extends Connection {
   /** Sorted by name; at least one. */
   readonly all: readonly BrokerProcess[];
-  /** Asks all masters in parallel. */
+  /** Calls `question` for all masters in parallel. */
   askAll<T>(question: (master: BrokerProcess) => Promise<T>): Promise<T[]>;
   /** Throws if the broker is not among these masters. */
   addressOf(queue: { readonly brokerName: string }): string;

@@ -3,7 +3,7 @@ import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
 
 export interface ClusterSelection {
-  /** All clusters if absent. */
+  /** If absent, all clusters are selected. */
   readonly cluster?: string | undefined;
 }
 
@@ -17,7 +17,6 @@ export interface BrokerProcess {
   readonly brokerName: string;
   /** 0 is the master. */
   readonly brokerId: number;
-  /** host:port */
   readonly address: string;
 }
 

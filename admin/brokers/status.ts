@@ -12,7 +12,6 @@ export type BrokerState = 'ready' | 'read only' | 'replica' | 'standby' | 'no an
 
 export interface BrokerSummary extends BrokerProcess, BrokerFigures {
   readonly state: BrokerState;
-  /** Why the broker did not answer. */
   readonly error: string | null;
 }
 

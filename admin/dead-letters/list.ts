@@ -61,7 +61,7 @@ export async function countDeadLetters(connection: Connection): Promise<DeadLett
   return [...counts.values()].toSorted((left, right) => right.letters - left.letters);
 }
 
-/** The newest `count` dead letters of a group. */
+/** Lists the newest `count` dead letters of a group. */
 export async function listDeadLetters(
   connection: Connection,
   group: string,

@@ -12,7 +12,6 @@ export interface GroupOnMaster {
   readonly config: GroupConfig | undefined;
 }
 
-/** The settings of a group on one broker. */
 export interface GroupSettings {
   readonly group: string;
   readonly cluster: string;

@@ -58,7 +58,6 @@ export async function listGroups(connection: Connection): Promise<GroupSummary[]
   return groups;
 }
 
-/** The settings on each master that has the group. */
 export async function readGroupSettings(
   connection: Connection,
   group: string,

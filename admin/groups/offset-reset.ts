@@ -29,7 +29,7 @@ export interface OffsetReset extends ClusterSelection {
   readonly group: string;
   readonly topic: string;
   readonly to: QueuePosition;
-  /** All queues if absent. */
+  /** The queue to reset. If absent, all queues are reset. */
   readonly queue?: QueueSelection | undefined;
 }
 

@@ -18,7 +18,7 @@ export interface ConsumeRequest {
   readonly tag?: string | undefined;
   /** Where to start; by default at the first message. Refused if the group has different offsets. */
   readonly from?: StartFrom | undefined;
-  /** Ends after this many messages. */
+  /** Stops after this many messages. */
   readonly count?: number | undefined;
   /** Ends when no message has arrived for this long. */
   readonly timeoutMs?: number | undefined;

@@ -76,7 +76,7 @@ interface Lane<T> {
   entries: Entry<T>[];
 }
 
-/** Throws a `Failure` if the filter is malformed. */
+/** Runs one scan. Throws a `Failure` if the filter is malformed. */
 export async function scanMessages<T>(
   masters: Masters,
   scan: MessageScan,

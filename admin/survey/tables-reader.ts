@@ -28,7 +28,7 @@ interface BulkSummary extends Pick<Replica, 'address' | 'startTimestamp'> {
 
 export class TablesReader {
   readonly #connection: Connection;
-  /** By the name of the broker group. */
+  /** The key is the name of the broker group. */
   readonly #bulk = new Map<string, BulkSummary>();
   #last: Tables | undefined;
 

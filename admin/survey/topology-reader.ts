@@ -25,7 +25,6 @@ export class TopologyReader {
   readonly #connection: Connection;
   readonly #givenControllers: readonly string[];
   readonly #nameServers: ReadonlyMap<string, Probe<ClusterInfo>>;
-  /** By address. */
   readonly #brokers = new Map<string, WatchedBroker>();
   /** For each broker group, the broker that answers at the group address. */
   readonly #groupAddresses = new Map<string, WatchedBroker>();

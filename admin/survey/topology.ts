@@ -20,7 +20,6 @@ export interface Topology {
 }
 
 export interface Server {
-  /** host:port */
   readonly address: string;
   /** Why the server did not answer. */
   readonly error: string | null;

@@ -24,7 +24,6 @@ const SETTINGS_VALID_MS = 15_000;
  */
 const REFUSAL_VALID_MS = 600_000;
 
-/** The settings that the survey needs. */
 export interface GroupSettings {
   readonly mode: 'configured' | 'controller' | 'dledger';
   readonly controllers: readonly string[];
@@ -80,7 +79,7 @@ export class WatchedBroker {
     return this.error === null && this.settings.last?.hasSite ? this.#site.value : undefined;
   }
 
-  /** Why the broker counts as silent. */
+  /** Why the broker counts as silent, or null if it answers. */
   get error(): string | null {
     return this.#hasReplication ? this.replication.error : this.settings.error;
   }

@@ -114,9 +114,7 @@ export class WatchedControllers {
     };
   }
 
-  /**
-   * There can be several leaders, because clusters that share name servers may not share controllers.
-   */
+  /** Clusters that share name servers can have separate controllers, and so several leaders. */
   #leaders(): WatchedController[] {
     return [...this.#all.values()].filter(({ view }) => view.value?.isLeader === true);
   }

@@ -9,7 +9,6 @@ export interface TopicSummary {
   readonly kind: 'normal' | 'retry' | 'dead letter' | 'system';
 }
 
-/** All topics, sorted by name. */
 export async function listTopics({ admin }: Connection): Promise<TopicSummary[]> {
   const [names, { clusters, brokers }] = await Promise.all([admin.topics(), admin.clusterInfo()]);
   const kindOfTopic = topicKinds(new Set(clusters.keys()), [...brokers.keys()]);

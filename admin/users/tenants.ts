@@ -6,7 +6,7 @@ import { gather } from './users.ts';
 export interface TenantRow extends Omit<TenantInfo, 'limits'> {
   readonly limits: Partial<Record<TenantLimit, number>>;
   readonly use: Partial<Record<TenantLimit, number>>;
-  /** The broker groups that have the tenant with these settings. */
+  /** The broker groups that have the tenant with exactly these settings. */
   readonly brokers: readonly string[];
 }
 

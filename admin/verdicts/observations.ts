@@ -101,7 +101,7 @@ export interface Recheck {
   readonly matching: number | null;
 }
 
-/** A member's report about one of its queues. */
+/** A member's report about one of the queues that it holds. */
 export interface Holder extends AssignedQueue {
   readonly clientId: string;
 }

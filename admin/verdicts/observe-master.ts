@@ -116,7 +116,6 @@ export async function withTopics(
   };
 }
 
-/** Undefined if the master does not have the topic. */
 async function observeTopic(
   { connection: { direct, inspector, runtime }, master: { address }, group }: GroupAtMaster,
   topic: string,

@@ -49,7 +49,7 @@ export function findNoMembers(evidence: Evidence): Cause[] {
   return [{ kind: 'noMembers', facts: lagFacts(waiting), queues: waiting }];
 }
 
-/** Whether unlisted members may exist: a Java broker delivers to a Java proxy's clients unseen. */
+/** Whether members may be missing from the list. A Java broker does not know a proxy's clients. */
 export function mayHideMembers({ brokers }: Evidence): boolean {
   return brokers.some(
     ({ recentPops, topics }) => recentPops === null && topics.some((it) => it.outPerSecond > 0),

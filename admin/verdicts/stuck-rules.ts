@@ -26,7 +26,7 @@ import {
   sumOf,
 } from './verdict.ts';
 
-/** A message counts as overtaken if at least this many later messages are finished. */
+/** A message is overtaken if this many later messages are finished, and no more are unfinished. */
 const OVERTAKEN_MIN = 3;
 const ATTEMPTS_MIN = 3;
 /** A rate covers one minute and is sampled every ten seconds, so it can reach back this far. */

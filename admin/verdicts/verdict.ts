@@ -7,13 +7,12 @@ import type { VerdictKind } from './texts.ts';
 /** The reason why a group is behind, or another problem of the group. */
 export interface Verdict extends Finding<VerdictKind> {
   readonly queues: readonly MessageQueue[];
-  /** Client ids. */
+  /** The client ids of the members that the verdict is about. */
   readonly members: readonly string[];
   /** The blocking messages, or samples of failures. */
   readonly messages: readonly MessagePlace[];
 }
 
-/** What a rule has found. */
 export interface Cause {
   readonly kind: VerdictKind;
   readonly facts: Facts;

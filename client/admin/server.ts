@@ -38,7 +38,6 @@ type Body<N extends Name> = Rows[N] extends { responseBody: { decode(bytes: Buff
   : Buffer;
 
 interface Answer<N extends Name> extends Reply<ResponseHeader<Rows, N>> {
-  /** Decodes the body. */
   readonly read: () => Body<N>;
 }
 
@@ -99,7 +98,6 @@ export class Server {
   }
 }
 
-/** The servers that a session reaches. */
 export function serversOf(session: Session, bodies?: BodyOptions['bodies']) {
   const { nameServers, remoting, runtime } = session;
   const link: Link = {

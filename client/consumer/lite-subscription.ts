@@ -96,9 +96,7 @@ export class LiteSubscription {
     return { action: 'COMPLETE_ADD', liteTopicSet: [...this.liteTopics] };
   }
 
-  /**
-   * Sends a change to all broker groups. An unreachable group gets the list later, without `startFrom`.
-   */
+  /** Tells all broker groups. An unreachable group gets the list later, but without `startFrom`. */
   async #tellAll(order: Order): Promise<void> {
     const names = [...brokerNamesOf(this.#member, this.#topic)];
     const needsAll = order.offsetOption !== undefined;

@@ -44,7 +44,7 @@ const DELAY_LEVELS = { nack: 0, reject: -1 } as const;
 /** A broker group, with a topic whose route contains that group. */
 export type Place = Pick<MessageQueue, 'topic' | 'brokerName'>;
 
-/** What differs between the kinds of consumers. */
+/** The behaviour that differs between the kinds of consumers. */
 export interface MemberKind {
   readonly mode: 'shared' | 'all' | 'pop';
   readonly isOrdered: boolean;
@@ -65,7 +65,6 @@ export class Member {
   readonly #startTimestamp: number;
   readonly #warning: SampledWarning;
 
-  /** Throws a `Failure` if an option is wrong. */
   constructor(runtime: Runtime, options: MemberOptions, kind: MemberKind) {
     const { group } = options;
     requireGroupName(group);

@@ -77,7 +77,6 @@ interface Source {
   onRoom?: () => void;
 }
 
-/** Throws a `Failure` if an option is wrong. */
 export function requirePoppingOptions({ batchMessages, invisibleMs }: PoppingOptions): void {
   requireRange('invisibleMs', invisibleMs, INVISIBLE_MS_MIN, DAYS_3_MS);
   requireRange('batchMessages', batchMessages, 1, BATCH_MESSAGES);

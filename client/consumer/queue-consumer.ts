@@ -180,7 +180,6 @@ export class QueueConsumer {
     }
   }
 
-  /** Makes one pull and delivers its messages. */
   async #pullAndDeliver(progress: Progress): Promise<void> {
     const { code, header, body } = await this.#pull(progress.offset);
     this.#brokerId = header.suggestWhichBrokerId;

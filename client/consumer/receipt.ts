@@ -62,7 +62,7 @@ export class Receipt {
     return this.#turns.run(() => this.#change(delayMs, suspend));
   }
 
-  /** Hides the message for `invisibleMs` from now. */
+  /** Keeps the message invisible for `invisibleMs` from now. */
   async extend(invisibleMs: number): Promise<void> {
     this.#extensions++;
     try {

@@ -44,7 +44,7 @@ export function runningInfo(facts: ConsumerFacts): Buffer {
   });
 }
 
-/** Values that only RocketMQ's consumers have: of a cache by size, of batches to commit. */
+/** Placeholders for figures that only RocketMQ's consumers have (cache size, batches to commit). */
 const IDLE = {
   cachedMsgMaxOffset: 0,
   cachedMsgMinOffset: 0,

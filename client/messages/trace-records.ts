@@ -76,7 +76,7 @@ export type TraceRecord =
 const outcomes = ['success', 'timed out', 'exception', 'returned null', 'failed'] as const;
 export type ConsumeOutcome = (typeof outcomes)[number];
 
-/** Unknown and broken records are left out. */
+/** Parses the body of a trace message. Unknown and malformed records are skipped. */
 export function parseTrace(body: Buffer): TraceRecord[] {
   const records = body.toString().split('\u0002');
   return records.flatMap((record) => {

@@ -18,7 +18,7 @@ import type { Sender, SendOptions } from './sender.ts';
 const BATCH_BYTES_MAX = 128 * 1024;
 /** Limit in characters. It is low enough that no broker refuses the UTF-8 properties in a batch. */
 const PROPERTIES_LENGTH_MAX = 8192;
-/** If a broker refuses a batch as such, messages are sent one by one for this long. */
+/** After a broker has refused to take a batch, messages are sent one by one for this long. */
 const REFUSED_MS = 60_000;
 
 interface Waiting {
@@ -30,7 +30,7 @@ interface Waiting {
 export class AutoBatch {
   readonly #clock: Clock;
   readonly #sender: Sender;
-  /** By topic. */
+  /** The messages that wait to be sent, by topic. */
   readonly #waiting = new Map<string, Waiting[]>();
   #refusedUntilMs = Number.NEGATIVE_INFINITY;
 

@@ -20,7 +20,6 @@ export interface BrokerProbe {
   answers(address: string): Promise<boolean>;
 }
 
-/** The running calls to one broker. */
 interface OpenCalls {
   count: number;
   /** When the broker last answered. If it has not answered yet, when the first call was sent. */

@@ -114,9 +114,7 @@ export class Producer implements AsyncDisposable {
     });
   }
 
-  /**
-   * Sends without asking for an answer, so the caller never learns whether the message was stored.
-   */
+  /** Sends without asking for an answer, so the caller never learns whether the message was stored. */
   async sendOneway(message: OutgoingMessage, options: SendOptions = {}): Promise<void> {
     this.#autoBatch?.flush(message.topic);
     await this.#session.sendTraced([message], (stamp) =>

@@ -40,7 +40,6 @@ export interface SendRetriesOptions {
 }
 
 export interface RetryContext {
-  /** Whether the route of the topic is known. */
   readonly hasRoute: boolean;
   /** Whether there is another broker to try. */
   readonly mayGoElsewhere: boolean;
@@ -63,7 +62,6 @@ export class SendRetries {
     return this.#left <= 1;
   }
 
-  /** The time until the send times out. */
   get leftMs(): number {
     return Math.max(1, this.#endMs - this.#clock.monotonicMs());
   }

@@ -67,7 +67,6 @@ interface Attempt {
   readonly payload: SendPayload;
   readonly options: SendOptions;
   readonly retries: SendRetries;
-  /** The broker groups that were tried. */
   readonly tried: Set<string>;
   readonly pin: BrokerPin;
   route?: TopicRoute;
@@ -300,9 +299,7 @@ export class Sender {
     throw noMaster(topic, brokerName);
   }
 
-  /**
-   * Probes a broker. If it does not answer, refreshes the routes, because the master may have changed.
-   */
+  /** Probes a broker. If it is silent, refreshes the routes, because the master may have changed. */
   async #answers(address: string): Promise<boolean> {
     const isAlive = await this.#session.answers(address);
     if (!isAlive) this.#session.routes.refreshAllWith(address);

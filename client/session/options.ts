@@ -38,7 +38,7 @@ export interface ClientOptions {
   readonly tracing?: OpenTelemetry | undefined;
 }
 
-/** Throws a `Failure` if the label is invalid. */
+/** Builds the client id. Throws a `Failure` if the label is invalid. */
 export function clientIdOf(host: string, instanceName: string, label: string | undefined): string {
   if (label === undefined) return `${host}@${instanceName}`;
   if (/^[\w.-]{1,64}$/.test(label)) return `${host}@${instanceName}@${label}`;

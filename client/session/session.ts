@@ -41,7 +41,6 @@ const REQUEST_TIMEOUT_MS = 3000;
 /** Timeout of the probe that checks whether a broker is running. */
 const ANSWER_TIMEOUT_MS = 1000;
 
-/** The groups a client is in. */
 export type Membership = Pick<HeartbeatData, 'producerDataSet' | 'consumerDataSet'>;
 
 export interface SessionParts {

@@ -9,7 +9,7 @@ export const optional = Type.Optional;
 export const list = Type.Array;
 export const object = Type.Object;
 
-/** The name of a topic, group, broker or user. */
+/** The schema for the name of a topic, group, broker or user. */
 export const name = Type.String({ minLength: 1, maxLength: 400 });
 
 /** Null means that the value is not known. */

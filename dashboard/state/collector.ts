@@ -12,7 +12,7 @@ import type { Tenants } from './tenants.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
-/** Each 100 broker groups add `TOPOLOGY_MS` to the polling period, up to one step of the charts. */
+/** For this many broker groups, `TOPOLOGY_MS` is added to the polling period, up to one chart step. */
 const GROUPS_A_PERIOD = 100;
 /** For this many topics and groups, `TABLES_MS` is added to the polling period, to limit the load. */
 const ROWS_A_PERIOD = 12_000;

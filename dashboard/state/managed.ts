@@ -33,7 +33,7 @@ export interface ManagedObject {
 export class Managed {
   readonly #file: WatchedFile<Shape<typeof managedFile>> | undefined;
 
-  /** If `path` is empty, nothing is managed. */
+  /** If `path` is empty, the operator manages nothing. */
   constructor(runtime: Runtime, path: string) {
     this.#file = path === '' ? undefined : new WatchedFile(runtime, path, parse);
   }

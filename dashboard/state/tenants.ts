@@ -71,9 +71,7 @@ export class Tenants {
   }
 }
 
-/**
- * Keeps what all masters agree on. Ignores a master with no tenants (an old version or a new master).
- */
+/** Keeps what all masters agree on. A master without tenants may be old or new, and is ignored. */
 export function agreedTenants(
   answers: readonly (readonly TenantInfo[])[],
 ): Map<string, TenantInfo> {

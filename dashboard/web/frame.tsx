@@ -32,7 +32,7 @@ interface Section {
   readonly title: Text;
   readonly icon: IconName;
   readonly isShown?: () => boolean;
-  /** `names` is the rest of the path. */
+  /** Renders the section. `names` holds the remaining segments of the path. */
   readonly draw: (names: readonly string[]) => ComponentChildren;
 }
 

@@ -98,7 +98,7 @@ export type ConsumerIdList = BodyOf<typeof consumerIdList>;
 export const connection = body({
   clientAddr: text,
   clientId: text,
-  /** A `LanguageName`. */
+  /** One of the values of `LanguageName`. */
   language: text,
   version: whole,
 });

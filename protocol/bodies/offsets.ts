@@ -64,7 +64,7 @@ export const lossEntry = body({
 });
 export type LossEntry = BodyOf<typeof lossEntry>;
 
-/** Only in Gantry: the last pull of a consumer that never commits. `at` is the log's end then. */
+/** Only in Gantry: the last pull of a consumer that never commits, made when the log ended at `at`. */
 export const positionEntry = body({
   at: whole,
   next: whole,
@@ -92,7 +92,6 @@ export const consumerOffsetTable = body({
 });
 export type ConsumerOffsetTable = BodyOf<typeof consumerOffsetTable>;
 
-/** Offsets by delay level. */
 export const delayOffsetTable = body({ dataVersion, offsetTable: numberTableOf(whole) });
 export type DelayOffsetTable = BodyOf<typeof delayOffsetTable>;
 

@@ -66,7 +66,7 @@ export type SyncStateSet = BodyOf<typeof syncStateSet>;
 /** Only in Gantry: a forced election, or its preview. */
 export const forcedElection = body({
   masterEpoch: whole,
-  /** The broker that becomes the master. */
+  /** The id of the broker that becomes the master. */
   brokerId: whole,
   /** All brokers of the group. For a broker that is down, the values are from its last report. */
   replicas: listOf(
@@ -112,7 +112,7 @@ export const brokerReplicas = body({
 });
 export type BrokerReplicas = BodyOf<typeof brokerReplicas>;
 
-/** The body of CONTROLLER_GET_SYNC_STATE_DATA. */
+/** The body of the request CONTROLLER_GET_SYNC_STATE_DATA. */
 export const brokerNames = codec(listOf(text));
 
 /** Limits on how much old data groups may read every few seconds, and how much they have read. */

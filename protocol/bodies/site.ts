@@ -6,7 +6,7 @@ import { siteSetup } from './site-setup.ts';
 /** Epochs have 31 bits, so a group can change sites 2,146 times. */
 const EPOCHS_A_GENERATION = 1_000_000;
 const GENERATION_MAX = 2146;
-/** A standby within this lag counts as up to date. A switchover stops sends until it has caught up. */
+/** A standby within this lag may take over. The switchover stops sends while it copies the rest. */
 export const BEHIND_MS_MAX = 5000;
 
 /** All epochs of one generation belong to one site. The epoch -1 gives -1. */

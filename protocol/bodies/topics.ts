@@ -49,7 +49,7 @@ export const topicConfigTable = body({
 });
 export type TopicConfigTable = BodyOf<typeof topicConfigTable>;
 
-/** The content of `topicQueueMapping.json`. */
+/** The content of the file `topicQueueMapping.json`. */
 export const topicQueueMappingTable = body({
   dataVersion,
   topicQueueMappingInfoMap: tableOf(topicQueueMappingDetail),

@@ -24,7 +24,7 @@ import {
 import { splitTable } from '../json/json-split.ts';
 
 export interface Shape<T> {
-  /** The value of a missing member. */
+  /** Returns the value to use if the member is missing. */
   fallback(): T;
   /** Whether this value is treated as if the member were missing. */
   isUnknown?(json: Json): boolean;

@@ -38,7 +38,6 @@ export interface HeaderCodec<H> {
   encode(value: H): Record<string, string>;
 }
 
-/** The value type of a header codec. */
 export type Described<C> = C extends HeaderCodec<infer H> ? H : never;
 
 export function header<F extends Fields>(fields: F): HeaderCodec<HeaderOf<F>> {

@@ -133,7 +133,6 @@ export class WireWriter {
     this.encoded(value);
   }
 
-  /** Appends fields that are already encoded. */
   encoded(value: Buffer): void {
     this.#reserve(value.length);
     this.buffer.set(value, this.at);

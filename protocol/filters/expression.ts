@@ -27,7 +27,7 @@ export interface Evaluate {
 
 interface Part {
   readonly evaluate: Evaluate;
-  /** The name of the property, if the part is a property. */
+  /** Set only if the part is the name of a property. */
   readonly name?: string;
   readonly constant?: Exclude<Value, typeof FAILED>;
   /** Whether the part is a condition, that is, evaluates to true, false or unknown. */

@@ -71,7 +71,6 @@ export class Words {
     return true;
   }
 
-  /** Takes the next word, which must be this keyword or symbol. */
   require(text: string): void {
     if (!this.takeIf(text)) throw this.unexpected(text);
   }

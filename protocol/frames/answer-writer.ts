@@ -86,7 +86,6 @@ function putHex8(view: DataView, at: number, value: number): void {
   view.setInt16(at + 6, HEX_PAIRS[value & 0xff] as number);
 }
 
-/** Encodes one field of a binary header. */
 export function binaryField(name: string, value = ''): Buffer {
   const bytes = Buffer.alloc(2 + name.length + 4 + Buffer.byteLength(value));
   bytes.writeInt16BE(name.length, 0);

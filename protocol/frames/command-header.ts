@@ -1,11 +1,8 @@
-/**
- * The content of a frame's header, independent of its format, and the error for an invalid frame.
- */
+/** The content of a frame's header, independent of its format, and the error for an invalid frame. */
 
 /** The request-specific fields by name, all as text. If a name occurs twice, the last value wins. */
 export type WireFields = Readonly<Record<string, string>>;
 
-/** A command without its body and serialization. */
 export interface CommandHeader {
   /** Request code, or response code in an answer. */
   readonly code: number;

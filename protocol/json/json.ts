@@ -274,7 +274,7 @@ export function printStrict(value: Printable): string {
   return print(value, strict);
 }
 
-/** Standard JSON. Map keys are quoted and keep their order. */
+/** Prints standard JSON. Map keys are quoted and keep their order. */
 export function printJson(value: Printable): string {
   return print(value, standard);
 }

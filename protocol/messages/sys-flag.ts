@@ -1,6 +1,5 @@
 /** The bits of flags on the wire and in records. */
 
-/** A message's system flag. */
 export const SYS_FLAG = {
   compressed: 0x1,
   multiTags: 0x2,

@@ -230,7 +230,7 @@ function isIgnoringCase(word: Buffer, buffer: Buffer, start: number): boolean {
   return true;
 }
 
-/** The number in [start, end); 0 if it is not a number. */
+/** Parses the delay level in [start, end). Returns 0 if it is not a number. */
 function levelIn(buffer: Buffer, start: number, end: number): number {
   let level = 0;
   for (let position = start; position < end; position++) {

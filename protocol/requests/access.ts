@@ -47,9 +47,7 @@ export const accessRequests = {
     actions: ['get'],
     request: header({
       username: text,
-      /**
-       * Only in Gantry: if the broker cannot read a password, it omits the password instead of failing.
-       */
+      /** Only in Gantry: omit a password that the broker cannot read, instead of failing. */
       mayWithhold: optional(flag),
     }),
     response: nothing,

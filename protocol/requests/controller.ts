@@ -86,9 +86,7 @@ export const controllerRequests = {
     servedBy,
     request: header({
       brokerName: optional(text),
-      /**
-       * Only in Gantry: identifies the caller. Only the process registered for `brokerId` is accepted.
-       */
+      /** Only in Gantry: the caller. It must be the process that is registered for `brokerId`. */
       brokerId: optional(long),
       startId: optional(text),
       /** Only in Gantry: asks for the highest generation among the other groups of the cluster. */

@@ -58,9 +58,7 @@ export const nameServerRequests = {
       primaryAddr: optional(text),
       /** The other site is unreachable or far ahead, so it may have another master or more topics. */
       isPrimaryGuessed: optional(flag),
-      /**
-       * Only in Gantry, for two sites. `otherSiteGroups` lists that site's served groups, with commas.
-       */
+      /** Only in Gantry. `otherSiteGroups`: the groups that the other site serves, comma-separated. */
       siteName: optional(text),
       otherSiteAddr: optional(text),
       otherSiteGroups: optional(text),

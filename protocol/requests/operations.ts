@@ -252,9 +252,7 @@ export const operationRequests = {
     }),
     response: header({
       minOffset: optional(long),
-      /**
-       * If the master has written a snapshot: its first journal offset, and the log offset of its end.
-       */
+      /** Set if the master wrote a snapshot: its first offset in the journal, and its end in the log. */
       snapshotOffset: optional(long),
       snapshotEnd: optional(long),
       /** The master may have lost acknowledged messages in a power cut, so the slave must keep them. */

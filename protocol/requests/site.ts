@@ -15,9 +15,7 @@ const change = {
   /** Leaves time for an election, and for the replicas to reconnect. */
   timeoutMs: 8000,
 } as const;
-/**
- * These requests need `update`, not just `get`, because the answers show message keys and user names.
- */
+/** These requests need the right `update`, because the answers show message keys and user names. */
 const lost = { ...bare, actions: ['update'] } as const;
 const tail = { epoch: int, from: long, end: long };
 const paged = { ...lost, response: header({ next: long }) };

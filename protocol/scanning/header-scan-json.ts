@@ -30,7 +30,6 @@ const DIGITS_MAX = 15;
 
 const UNSUPPORTED = -1;
 
-/** The results of reading a header: its fields and its numbers. */
 interface JsonHeader extends ScannedFields {
   code: number;
   language: number;

@@ -84,7 +84,6 @@ export class ScannedFields {
   }
 }
 
-/** Whether the bytes at `position` equal this ASCII text. */
 export function isAt(buffer: Buffer, position: number, text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     if (buffer[position + index] !== text.charCodeAt(index)) return false;

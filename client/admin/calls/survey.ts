@@ -14,7 +14,7 @@ import { readGroups, readOffsets, readTopics } from '../tables.ts';
 
 const PART_BYTES = 65_536;
 
-/** The controllers, as one of them sees them. */
+/** The state of the controllers, as one of them sees it. */
 export interface ControllerView {
   readonly isLeader: boolean;
   readonly leaderId: string | undefined;

@@ -129,9 +129,7 @@ export const change = object({
 });
 
 export const preview = object({
-  /**
-   * The id for confirming the action, valid for ten minutes. Null if the operator manages the target.
-   */
+  /** Use this id within ten minutes to confirm. Null if the operator manages the action's target. */
   id: orNull(text),
   notes: list(finding),
   changes: list(change),

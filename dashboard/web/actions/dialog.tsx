@@ -13,7 +13,6 @@ import { sentencesOf, showCount, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 
 export interface ActionForm {
-  /** The name of the action in the API. */
   readonly action: string;
   readonly title: string;
   /** If there are no fields, the form is skipped and the preview is shown at once. */

@@ -26,7 +26,6 @@ interface NoticeProps {
   readonly children?: ComponentChildren;
   readonly end?: ComponentChildren;
   readonly role?: 'alert' | 'status';
-  /** The kind of the finding that is shown. */
   readonly kind?: string;
 }
 

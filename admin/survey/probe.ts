@@ -43,7 +43,6 @@ export class Probe<T> {
     return this.last === undefined ? NOT_YET : null;
   }
 
-  /** The response code, if the server has refused the last call. */
   get refusalCode(): number | undefined {
     return this.#failure instanceof RemoteRefusal ? this.#failure.code : undefined;
   }

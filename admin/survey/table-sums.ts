@@ -48,7 +48,6 @@ export class TableSums {
   readonly #topics = new Map<string, Mutable<TopicRow>>();
   readonly #groups = new Map<string, Mutable<GroupRow>>();
   readonly #retryOwners = new Map<string, readonly string[]>();
-  /** The brokers that have reported each group. */
   readonly #brokersOfGroups = new Map<string, readonly string[]>();
   /** For each topic, the brokers that may store messages of the topic. */
   readonly #holders = new Map<string, readonly string[]>();

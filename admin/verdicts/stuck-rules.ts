@@ -26,7 +26,7 @@ import {
   sumOf,
 } from './verdict.ts';
 
-/** A message is overtaken if this many later messages are finished, and no more are unfinished. */
+/** Minimum number of finished later messages for a message to count as overtaken. */
 const OVERTAKEN_MIN = 3;
 const ATTEMPTS_MIN = 3;
 /** A rate covers one minute and is sampled every ten seconds, so it can reach back this far. */

@@ -19,7 +19,6 @@ export class Progress {
     return this.#offsets[this.#first] ?? this.#next;
   }
 
-  /** Number of messages that are being handled. */
   get unfinished(): number {
     return this.#offsets.length - this.#first - this.#early.size;
   }

@@ -14,7 +14,7 @@ const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 1_000;
 
 export interface BrokerProbe {
-  /** Whether a route has a broker at `address`. */
+  /** Whether any route contains the broker at `address`. */
   isWanted(address: string): boolean;
   /** Sends a probe request to the broker, and returns whether it answers. */
   answers(address: string): Promise<boolean>;

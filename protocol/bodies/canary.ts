@@ -51,7 +51,6 @@ const canaryTopicState = body({
 });
 export type CanaryTopicState = BodyOf<typeof canaryTopicState>;
 
-/** The answer to GET_CANARY_STATE. */
 export const canaryState = body({
   rule: maybe(body({ messages: text, consumers: text, timeoutSeconds: whole })),
   /** The registered consumers. Empty if the group has no canary rule. */

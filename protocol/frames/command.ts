@@ -95,7 +95,7 @@ export class EncodedCommand {
   readonly #headerBytes: number;
   readonly #body: Buffer;
 
-  /** Throws `MalformedFrame` if the header does not fit its format. */
+  /** Encodes the header. Throws `MalformedFrame` if the header does not fit its format. */
   constructor(command: Command) {
     const isBinary = command.serialization === 'ROCKETMQ';
     this.#header = isBinary ? encodeBinaryHeader(command) : encodeJsonHeader(command);

@@ -91,7 +91,6 @@ export async function findMembers(
   };
 }
 
-/** The offsets of every group in every topic of a broker. */
 export async function consumerOffsets(broker: Server): Promise<CommittedOffset[]> {
   return [...(await readOffsets(broker))].flatMap(([key, queues]) => {
     const [topic, group] = halvesOf(key);

@@ -34,7 +34,7 @@ export async function findTopic(broker: Server, topic: string): Promise<TopicDet
   return found && { ...topicDetails(found), ...(found.mappingDetail && { isStatic: true }) };
 }
 
-/** The names of a broker's internal topics. */
+/** Lists the names of a broker's internal topics. */
 export async function ownTopics(broker: Server): Promise<readonly string[]> {
   const what = 'list the own topics of a broker';
   return (await broker.ask('GET_SYSTEM_TOPIC_LIST_FROM_BROKER', what, {})).topicList;

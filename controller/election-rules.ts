@@ -296,7 +296,7 @@ export function isOutdated({ group, alive }: Situation): boolean {
   );
   if (agreeing.length >= Math.max(1, requiredCopies)) return false;
   const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
-  // A foreign store gets no role. So believe a broker without a role only if no broker disagrees.
+  // A foreign store gets no role. So a single broker without a role counts only if no broker disagrees.
   const believed = later.filter(
     (it) => agreeing.length === 0 || it.isMaster || it.logState === 'complete',
   );

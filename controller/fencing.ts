@@ -52,8 +52,8 @@ export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const proof = findProof(brokers);
   return alive.flatMap((broker) => {
     const hasAll = hadAll(group, broker) && broker.logState === 'complete';
-    // The master needs no fence: if it cannot save its epoch, it never reports the epoch, but its log
-    // does not grow either.
+    // While brokers are eligible, the master needs no fence. If the master cannot save its epoch, it
+    // never reports the epoch, but its log does not grow either.
     const needsNoFence = hasEligible(group) && (hasAll || broker.brokerId === group.masterId);
     if (!isFenced(group, broker)) return needsNoFence ? broker : [];
     return hasAll || (proof !== undefined && byLog(broker, proof) >= 0)

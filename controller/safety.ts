@@ -4,8 +4,8 @@
  *
  * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So brokers that
  * leave so small a set, or that an election leaves out of it, still have every confirmed record. They
- * are eligible: the controllers may elect them. The master confirms again only when no eligible broker
- * is left.
+ * are eligible: the controllers may elect them. The master confirms again only after it has learned
+ * that no eligible broker is left.
  */
 import { Failure } from '../protocol/mod.ts';
 import type { BrokerGroup, Command, Safety } from './commands.ts';

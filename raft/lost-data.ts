@@ -7,10 +7,11 @@
  * the member. The majority that stores this entry knows of no newer leader. So no forgotten vote can
  * elect a leader that lacks the entries which the member confirms from then on.
  *
- * If a majority of the nodes lose their disks at once, they start a new group. Its first term is the
- * time in seconds, which is above all terms of the former group. A node of the former group then sees
- * that a leader contradicts its committed entries, and discards its data. A member that stays behind
- * for a long time also discards its data, because a majority may be behind.
+ * A group counts as new while a majority of its nodes have no data. So if a majority lose their disks
+ * at once, they start a new group. Its first term is the time in seconds, which is above all terms of
+ * the former group. A node of the former group then sees that a leader contradicts its committed
+ * entries, and discards its data. A member that stays behind for a long time also discards its data,
+ * because a majority may be behind.
  */
 import type { AppendEntries, Entry, InstallSnapshot, Message, Vote } from './message.ts';
 

@@ -59,7 +59,7 @@ export class ControllerElections implements Elections {
   /** The other brokers of the group, cached since this broker's election in case controllers go down. */
   #others: Others;
   #ignoredEpoch = -1;
-  /** True from when the controllers forget this broker until they give it a new role. */
+  /** True if this broker had a role when the controllers forgot it, and has no new role yet. */
   #isDetached = false;
   #isSyncing = false;
   /** The last warning that was logged about the controllers; undefined once the problem is gone. */

@@ -37,7 +37,10 @@ export function recordSource(
   };
 }
 
-/** Resolves with the first valid copy, or with the counts of brokers that lack it and that are down. */
+/**
+ * Resolves with the first valid copy. Otherwise it counts the brokers that lack the record, including
+ * this broker, and the brokers that are down.
+ */
 async function askAll(replication: Replication, wanted: WantedRecord) {
   const others = await replication.findOthers();
   if (others === undefined) return { answered: 0, away: 1 };

@@ -112,7 +112,8 @@ function waitingForReplicas(parts: SafeAnswerParts) {
   const isFull = (): boolean => role.isMaster && !store.isWritable;
   /** When a request first found the disk full, and the value of `role.changes` at that time. */
   let fullSince: { readonly ms: number; readonly changes: number } | undefined;
-  // True if the disk stays full and no replica takes over. Consumers then go on without the journal.
+  // True if the disk stays full and no replica takes over. Consumers must then go on, and the journal
+  // gets their changes later.
   const staysFull = (): Promise<boolean> | false => {
     if (!isFull() || fullSince?.changes !== role.changes) fullSince = undefined;
     if (!isFull()) return false;

@@ -6,7 +6,7 @@ import type { Topic } from '../topics/topic.ts';
 
 /**
  * The born host of the broker's own records. No client has this address, so no client can forge a
- * record, not even with a delayed message, which can name any topic.
+ * record. A delayed message can name any topic, but it keeps the address of its sender.
  */
 export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 

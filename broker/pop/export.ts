@@ -24,7 +24,7 @@ interface Position {
   readonly lock: OrderInfo | undefined;
 }
 
-/** The offset of the last note in each revive queue. Their checkpoints all expire by `visibleMs`. */
+/** The last note of each revive queue. All checkpoints up to these notes expire by `visibleMs`. */
 interface Arrived {
   readonly last: readonly (readonly [queueId: number, offset: number])[];
   readonly visibleMs: number;
@@ -160,8 +160,8 @@ export class Export {
 
   *#commit({ journalEnd, positions, positionsEnd, revived }: Round): Slices {
     const { offsets } = this.#parts;
-    // Commit the journal offset first: a slave that copies offsets during a pause needs it to be
-    // current.
+    // Commit the journal offset first. A slave may copy the offsets during a pause, and must already
+    // know which records these offsets need.
     if (positionsEnd < journalEnd) this.#commitJournal(positionsEnd);
     yield* visitInSlices(positions.values(), (position) => this.#commitPosition(position));
     for (const [queueId, offset] of revived) {

@@ -38,7 +38,7 @@ export interface Facts {
   readonly quorum: Quorum;
   readonly peers: readonly Peer[];
   readonly isListed: boolean;
-  /** Whom this broker can reach. The electors are the controllers or the Raft voters. */
+  /** Whom this broker can reach. The electors (controllers or Raft voters) would report an election. */
   readonly contact: 'electors' | 'master' | 'none';
   /** The replicas' progress. `ends` lists only the connected replicas. */
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };

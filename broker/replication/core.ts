@@ -314,8 +314,8 @@ export class ReplicaCore {
       ({ isFull }) => isFull !== true || this.isFeeding,
     );
     const [next] = candidates;
-    // Hand over only to a replica that is in the routes. If no replica is, clients keep their old
-    // routes and could not learn the new master.
+    // Being outside the routes is a fault only if a successor is in the routes. If no replica is in the
+    // routes either, clients keep their old routes and could not learn of a new master.
     const isUnlisted = !isListed && next?.isListed === true;
     office.troubleMs.unlisted = isUnlisted ? office.troubleMs.unlisted + elapsedMs : 0;
     const fault = this.#findFault(office, elapsedMs, facts);

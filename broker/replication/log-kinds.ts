@@ -61,7 +61,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       const history = await askForHistory(readers, master);
       const hasCommon = history.epochs.some(({ epoch }) => epochs.includes(epoch));
       if (isOther || hasCommon) return { history, hasOtherStart: isOther };
-      // Two brokers with configured roles may both have been master, and share only records.
+      // Two brokers that once had configured roles may both have been master, and share only records.
       const sharedEnd = await findCommonEnd(readers, master);
       return sharedEnd === undefined ? { history } : { sharedEnd };
     },

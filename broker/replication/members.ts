@@ -56,9 +56,10 @@ function hasMore(facts: ReadonlyMap<string, string>, ownStart: number): boolean 
 }
 
 /**
- * Tells an elected master whether it may remove log files early. It may only if the other brokers'
- * disks are filling up too. Otherwise the master hands over when its disk is full. A group counts as
- * full if enough brokers for a send answer, and all their disks are filling up.
+ * Tells an elected master whether it may remove log files early. A single full disk must not cause
+ * that, so the master may only if the other brokers' disks are filling up too. Otherwise the master
+ * hands over when its disk is full. A group counts as full if enough brokers for a send answer, and all
+ * their disks are filling up.
  */
 export function diskCounter(group: Group, find = group.findOthers) {
   let before = { away: '', sinceMs: 0, seenMs: 0 };

@@ -34,7 +34,10 @@ export class MetadataCopy {
   readonly #parts: CopyParts;
   #master: Address | undefined;
   #timer: Timer | undefined;
-  /** Created at the first `start`, after the files are loaded. A slave restarts when it gets its id. */
+  /**
+   * Created at the first `start`, after the files are loaded. `start` is called again when a slave gets
+   * its id.
+   */
   #copy: CopiedTables | undefined;
   /** The current round. A round with a former master may still wait for its timeout. */
   #round: PolledMaster | undefined;

@@ -417,7 +417,7 @@ export class Replication<Source extends Elections = Elections> {
     this.replicas.dropAll('its log must be compared again');
   }
 
-  /** Schedules end-of-turn work only if the report releases a sender or consumer, which is rare. */
+  /** Schedules end-of-turn work only if the report releases a sender or consumer. Most do not. */
   #onReport(): void {
     const { schedule, store } = this;
     // Without elections, a slave that follows is the proof that this master has lost no records.

@@ -99,8 +99,9 @@ export function decideStart(
 }
 
 /**
- * The generation in which a promoted group writes. A group that has never met the other site cannot use
- * its current generation (the log's, or the first), because the other site may write in it too.
+ * The generation in which a promoted group writes. A group that has never met the other site still has
+ * its log's generation, or the first generation. The group must leave that generation, because the
+ * other site may write in it too.
  */
 export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined): number {
   const present = generationOf(own.epoch);
@@ -108,7 +109,10 @@ export function promotedGeneration(own: OwnSite, others: OtherGroups | undefined
   return Math.max(present, generationOf(own.logEpoch) + 1, others?.generation ?? 0);
 }
 
-/** A running primary serves without its standby. A restarted one waits: the standby may be promoted. */
+/**
+ * A running primary serves without its standby. But after all its brokers were down, the primary waits,
+ * because the standby may have been promoted meanwhile.
+ */
 function decideAlone(own: OwnSite, problem: keyof typeof PROBLEMS): Decision {
   return own.isActive || own.pairing === 'none' ? { action: 'serve' } : wait(problem);
 }

@@ -124,7 +124,10 @@ function requireSamePair({ config, state }: Replication, peer: SiteReport): void
   if (peer.siteName !== otherSiteName) refuse(what, `otherSiteAddr leads to ${otherSiteName} here`);
 }
 
-/** Throws unless a broker of the other site calls. `accessLogOnly` lets unsigned requests get here. */
+/**
+ * Throws unless the request has TLS and a broker's signature, or `otherSiteInsecure` is set. With
+ * `accessLogOnly`, unsigned requests get here too.
+ */
 export function requireOtherSite(
   { isFromBroker, replication: { config }, site }: SiteParts,
   { command, connection }: { readonly command: Command; readonly connection: ServerConnection },

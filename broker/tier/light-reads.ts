@@ -41,7 +41,7 @@ interface QueueState extends Omit<LightPast, 'files'> {
   known: { readonly from: number; readonly marks: readonly Mark[] };
   parts: readonly LightPart[];
   bytes: number;
-  /** The readers waiting for each load, by the load's first offset. Undefined after a failure. */
+  /** The readers of each load, by the load's first offset. Undefined in the pause after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
 }
 

@@ -41,7 +41,10 @@ export class TierRetention {
     return !this.isOff && canBeTiered(topic);
   }
 
-  /** A topic's retention time; undefined if it is deleted or not tiered. It exists if it has queues. */
+  /**
+   * A topic's retention time; undefined if the topic is deleted or not tiered. A topic whose settings
+   * are lost still has its queues, and does not count as deleted.
+   */
   readonly keptMsOf = (name: string): number | undefined => {
     const topic = this.#parts.topics.find(name);
     const exists = topic !== undefined || this.#parts.store.topicNames.has(name);

@@ -26,7 +26,10 @@ const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
 const RETRY_MS = 300;
-/** Maximum parallel searches for a queue's start, so that they do not delay readers. */
+/**
+ * Maximum number of parallel searches for a queue's start, so that they do not delay readers. A further
+ * search begins only when it is requested again.
+ */
 const SEARCHES_MAX = 4;
 /** After this time, a queue without tiered messages is searched again. */
 const EMPTY_MS = 60_000;
@@ -69,7 +72,7 @@ interface QueueState {
   readonly id: number;
   readonly keptMs: number;
   readonly parts: Set<Part>;
-  /** The readers waiting for each load, by the load's first offset. Undefined after a failure. */
+  /** The readers of each load, by the load's first offset. Undefined in the pause after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
   /** The ranges that running loads have found and are fetching. */
   readonly coming: Set<Extent>;

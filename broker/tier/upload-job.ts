@@ -91,8 +91,9 @@ async function readLastTable(
 }
 
 /**
- * Adds a conservative row for each queue that grew in files whose tables are lost. So readers wait for
- * these files, and find the messages when the objects are back.
+ * Adds a row for each queue that grew in files whose tables are lost. The row never places the queue's
+ * last message too early. So readers wait for these files, and find the messages when the objects are
+ * back.
  */
 function addLostRows(
   rows: QueueRows,

@@ -22,7 +22,7 @@ import { writeText } from '../files/store-files.ts';
 
 /** A smaller step of the clock is not treated as a jump. */
 export const JUMP_MS = 60_000;
-/** Maximum number of gaps. Beyond it, the shortest gap in the older half is dropped. */
+/** Maximum number of gaps. Beyond it, the shortest gap in the older half counts as age. */
 const GAPS_MAX = 32;
 /** The file never grows, so that it can be written on a full disk. */
 const FILE_BYTES = 2048;

@@ -36,7 +36,10 @@ export class Preallocation {
     this.#disk = disk;
   }
 
-  /** Creates the next file in the background. On a full disk, the write that needs it creates it. */
+  /**
+   * Creates the next file, which becomes durable later. If the disk is full, the write that needs the
+   * file creates it.
+   */
   make(): void {
     const segments = this.#segments;
     // If the log has several folders, only `add` knows where the file belongs.

@@ -334,7 +334,8 @@ function replay(parts: RecoveryParts, start: number, options: Scan): Recovered {
       records.add(record);
       const { pending } = dispatch;
       dispatch.advance(Math.min(record.end, confirmOffset));
-      // Appends stop when too many messages are unconfirmed. So the oldest must have been confirmed.
+      // Appends stop while too many messages are unconfirmed. So if more messages follow in the log,
+      // the oldest messages were confirmed.
       while (pending.hasConfirmed) dispatch.advance(pending.firstEnd);
     },
     { ...options, onDamage, findDamageEnd: (at, error) => skipDamage(parts, options, at, error) },

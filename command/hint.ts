@@ -5,7 +5,6 @@ import { resolve } from 'node:path';
 export const DEFAULT_ADDRESS = { host: '127.0.0.1', port: 9876 };
 export const DEFAULT_NAME_SERVER = `${DEFAULT_ADDRESS.host}:${DEFAULT_ADDRESS.port}`;
 
-/** Default folder for the state of local clusters. */
 export const DEFAULT_STATE = '.gantry';
 
 /** The name under which `kubectl` runs the program. */
@@ -37,7 +36,6 @@ export function hint(command: string, { name, state }: HintCluster = {}): string
   return `${calledAs()} ${command}${named}${kept}`;
 }
 
-/** Quotes a word for a shell if necessary. */
 export function quoted(word: string): string {
   return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

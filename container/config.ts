@@ -35,7 +35,7 @@ export const INHERITED_KEYS: readonly string[] = [
   'metricsLabel',
 ];
 
-/** Brokers inherit these options even if they are not set, because the default differs in a container. */
+/** Brokers inherit these options even if unset, because a container has other defaults for them. */
 export const OWN_DEFAULTS: readonly string[] = ['enableRemoteEscape'];
 
 const containerOptions = {

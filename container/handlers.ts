@@ -16,7 +16,6 @@ export interface HandlerParts {
   readonly config: ContainerConfig;
   readonly configFile: string | undefined;
   readonly members: Members;
-  /** Called with the names of the options that a request has changed. */
   readonly onConfigChanged: (names: readonly string[]) => void;
 }
 
@@ -71,7 +70,7 @@ function requireNoWayAround({ config, members }: HandlerParts): void {
   );
 }
 
-/** The answer for an error. It never quotes the file, as the sender can name any file on the machine. */
+/** Turns an error into a refusal. It never quotes the file, as the sender can name any file. */
 function refusalOf(path: string, error: unknown): Failure {
   if (error instanceof Failure) return error;
   const { name, message } = error instanceof Error ? error : new Error(String(error));

@@ -16,10 +16,9 @@ export type Inherited = Readonly<Record<string, unknown>>;
 /** Reads the file of a broker, and starts nothing yet. Rejects if the file is missing or wrong. */
 export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedBroker>;
 
-/** The facts from a broker's configuration file. */
 export interface BrokerFacts {
   readonly identity: BrokerIdentity;
-  /** The container checks that no two brokers share these, as a full disk can prevent their locks. */
+  /** The container checks that no two brokers share these folders: locks can fail on a full disk. */
   readonly logFolders: readonly string[];
   readonly needsSignatures: boolean;
 }
@@ -36,13 +35,12 @@ export interface HostedBroker {
   ready(): boolean;
   /** A heartbeat counter. Once started, it grows several times a second unless the broker is blocked. */
   beats(): number;
-  /** Applies settings of the container that have changed. */
   inherit(changes: Inherited): void;
   /** The broker's metrics in the text format; empty if the broker does not answer in time. */
   printMetrics(): Promise<string>;
   /** Stops the broker cleanly, and resolves like `ended`. */
   close(): Promise<Error | undefined>;
-  /** Ends the broker as if it had failed. A running system call must return first. */
+  /** Ends the broker as if it had failed. A system call in progress delays the end until it returns. */
   abort(reason: Error): void;
 }
 

@@ -34,7 +34,6 @@ export interface Container extends AsyncDisposable {
   /** The address that the container listens on, with the actual port. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** Whether all brokers of the container are serving. */
   ready(): boolean;
   /** One sentence for each broker that is not serving. */
   whyNotReady(): string[];

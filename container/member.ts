@@ -14,23 +14,22 @@ import {
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
 const CHECK_MS = 1000;
-/** A broker is blocked after this many checks. A time limit would misjudge a paused process. */
+/** Checks without a heartbeat until a broker counts as blocked. Time would misjudge a paused process. */
 const BLOCKED_CHECKS = 30;
 const STOP_MS = 60_000;
 
 export interface MemberParts {
   readonly clock: Clock;
   readonly log: Log;
-  /** Reads the broker's file again. */
   readonly open: () => Promise<HostedBroker>;
-  /** The number of brokers that share the machine. */
+  /** The number of brokers in the container, which share its memory and open files. */
   readonly parts: () => number;
   readonly onFailure: () => void;
 }
 
 export class Member {
   readonly name: string;
-  /** The facts of the broker's last start. */
+  /** The facts from the broker's file, as read at the last start. */
   facts: BrokerFacts;
   readonly #parts: MemberParts;
   /** Undefined after a failure, until the broker's file has been read again. */

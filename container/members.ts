@@ -98,7 +98,7 @@ export class Members {
     const { clock, log, openBroker, inherited, onFailure } = this.#parts;
     const open = async (): Promise<HostedBroker> => {
       const opened = await openBroker(file, inherited());
-      // A request may have changed settings in the meantime.
+      // Apply the inherited settings again, because a request may have changed them in the meantime.
       opened.inherit(inherited());
       return opened;
     };

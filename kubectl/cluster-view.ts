@@ -25,7 +25,6 @@ export interface ClusterView {
   readonly operator: OperatorLiveness;
   /** What a person has to do. */
   readonly needsAction: string | null;
-  /** Why the cluster is not ready. */
   readonly notReady: string | null;
   /** Why the cluster would not survive the loss of a node or zone. */
   readonly atRisk: string | null;
@@ -42,7 +41,6 @@ export interface ClusterView {
 
 export interface WorkProgress {
   readonly isDone: boolean;
-  /** The progress, in one or more lines. */
   readonly text: string;
 }
 
@@ -123,7 +121,6 @@ export function findCondition(
   return conditions?.find((one) => one.type === type);
 }
 
-/** Returns the condition's message if the condition has the given status. */
 function messageIf(
   conditions: readonly Condition[] | undefined,
   type: ConditionType,
@@ -147,7 +144,7 @@ function proxyEndpointsOf({ status }: LiveCluster['cluster']): ClusterView['prox
   return status?.endpoints?.filter(({ name }) => name.startsWith('proxy-')) ?? [];
 }
 
-/** Whether the cluster serves clients. They need at least one name server and one broker group. */
+/** Whether the cluster serves clients, which takes at least one name server and one broker group. */
 function servesOf(
   components: readonly ComponentObject[],
   { groups, readyGroups }: { readonly groups: number; readonly readyGroups: number },
@@ -167,7 +164,7 @@ export function shownName({ kind, metadata }: Pick<ComponentObject, 'kind' | 'me
   return `${kind}/${metadata.name}`;
 }
 
-/** Counts a removal that waits for consumers as work in progress, although the operator is idle. */
+/** The work in progress. Includes a removal that waits for consumers, although the operator is idle. */
 export function workOf(component: ComponentObject): WorkView[] {
   const { conditions, gates: held = [] } = component.status ?? {};
   return (['Reconciling', 'DrainBlocked'] as const).flatMap((type) => {

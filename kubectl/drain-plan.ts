@@ -13,7 +13,6 @@ export interface SetState {
   readonly set: BrokerSetObject;
   /** The index of the set in the RocketMQCluster's `brokerSets`. */
   readonly index: number;
-  /** The number of groups that the set should have. */
   readonly groups: number;
   /** Whether the RocketMQCluster sets the number of groups. */
   readonly isWritten: boolean;
@@ -46,7 +45,9 @@ export function requireSet({ cluster, components }: LiveCluster, name: string): 
   return { set, index, groups, isWritten, leaving, histories };
 }
 
-/** Omits retired groups, because raising the number of groups would not bring them back. */
+/**
+ * The groups that the set is losing. Omits retired groups: raising `groups` does not bring them back.
+ */
 function leavingGroups({ spec, status }: BrokerSetObject, groups: number): GroupStatus[] {
   const { retire = [] } = spec;
   const active = activeGroups({ groups, retire });
@@ -85,7 +86,6 @@ export function scaling({ cluster }: LiveCluster, state: SetState, groups: numbe
   return ['patch', typedName(cluster), '--type=json', `--patch=${JSON.stringify(patch)}`];
 }
 
-/** A human-readable description of each step of a removal. */
 const STEPS: Readonly<Record<string, string>> = {
   Waiting: 'another group is removed first',
   Checking: 'it still takes messages while it is checked',

@@ -21,9 +21,7 @@ export interface Kubectl {
   hint(command: string): string;
 }
 
-/**
- * After this time, the messages of `kubectl` are shown at once, because it may be asking for a login.
- */
+/** If `kubectl` runs longer than this, its stderr is shown, because it may be asking for a login. */
 const QUIET_MS = 2_000;
 
 export function findKubectl(options: KubectlOptions, program = 'kubectl'): Kubectl {

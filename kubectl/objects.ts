@@ -47,7 +47,7 @@ export interface ServersObject extends KubeObject {
 
 export type ComponentObject = BrokerSetObject | ServersObject;
 
-/** A cluster with its components, in the order in which they are created. */
+/** A cluster with its components. The components are sorted in the order of their creation. */
 export interface LiveCluster {
   readonly cluster: ClusterObject;
   readonly components: readonly ComponentObject[];

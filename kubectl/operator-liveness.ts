@@ -88,7 +88,6 @@ function isName(text: string): boolean {
   return /^[a-z0-9][-.a-z0-9]*$/.test(text);
 }
 
-/** The message about an operator that may not be running; undefined if it is running. */
 export function livenessText(liveness: OperatorLiveness, nowMs: number): string | undefined {
   switch (liveness.state) {
     case 'Runs':

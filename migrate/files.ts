@@ -23,7 +23,7 @@ export interface Machine {
 
 type Judge = (survey: Survey, source: Source, machine: Machine) => void;
 
-/** Detects a file's role: the first row that matches one of its keys, or else a word in its name. */
+/** Detects a file's role. The first row that matches a key wins; otherwise the file's name decides. */
 const ROLES: readonly { readonly key: RegExp; readonly name: RegExp; readonly judge: Judge }[] = [
   { key: /^brokerConfigPaths$/, name: /container/i, judge: judgeContainer },
   { key: /^broker(?:Name|ClusterName|Id|Role)$/, name: /broker/i, judge: judgeBrokerFile },

@@ -9,7 +9,7 @@ import type { Settings, Survey } from './survey.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** `cluster` is the manifest as YAML. `sets` has the old groups' names for each of its broker sets. */
+/** `cluster` is the manifest as YAML. `sets` lists, for each broker set, the groups that it replaces. */
 export function addLeftOutSettings(
   survey: Survey,
   cluster: string,
@@ -27,7 +27,7 @@ export function addLeftOutSettings(
   }
 }
 
-/** The options whose values differ on a server that starts with `rendered`. */
+/** The options whose values in `config` differ from those of a server that starts with `rendered`. */
 export function differingKeys(
   options: Options,
   config: Values,

@@ -23,7 +23,7 @@ const MESSAGE_TYPES: Readonly<Record<string, string>> = {
   LITE: 'Lite',
 };
 const PERMISSIONS: Readonly<Record<number, string>> = { 0: 'None', 4: 'ReadOnly' };
-/** Defaults of the group settings that `groupSpecOf` does not copy. It copies `GROUP_ATTRIBUTES`. */
+/** Defaults of the group settings that `groupSpecOf` does not copy into the manifest. */
 const GROUP_DEFAULTS: Readonly<Record<string, unknown>> = {
   brokerId: 0,
   consumeFromMinEnable: true,
@@ -74,7 +74,7 @@ export function manifestOf(survey: Survey): string | undefined {
   return [cluster, ...topics, ...consumerGroups].filter((one) => one !== undefined).join('---\n');
 }
 
-/** Groups with the same settings share a set. */
+/** Builds the broker sets. Groups with the same settings share a set. */
 function setsOf(survey: Survey, cluster: string, groups: readonly BrokerGroup[]): BrokerSet[] {
   const sets = new Map<string, BrokerSet>();
   for (const group of groups) {

@@ -17,8 +17,8 @@ export function judgeSharedKeys(survey: Survey, subject: string, config: BrokerC
 }
 
 /**
- * Checks for conflicts on `haListenPort`. Gantry needs that port. RocketMQ's DLedger mode does not, so
- * another broker on the host may be using it.
+ * Checks whether another broker on the host uses this broker's `haListenPort`. Gantry needs that port
+ * in DLedger mode, but RocketMQ does not.
  */
 export function judgePorts(survey: Survey, subject: string, config: BrokerConfig): void {
   const own = memberOf(config);
@@ -42,7 +42,7 @@ function groupOf(config: BrokerConfig): string | undefined {
   return places.toSorted().join(';');
 }
 
-/** Qualifies a loopback address with `brokerIP1`, because loopback is another host on each machine. */
+/** Adds `brokerIP1` to a loopback address, so that loopback addresses of two machines differ. */
 function hostOf({ brokerIP1 }: BrokerConfig, host: string): string {
   return host === 'localhost' || host.startsWith('127.') ? `${host} of ${brokerIP1}` : host;
 }

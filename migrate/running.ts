@@ -98,7 +98,7 @@ type Readers = {
   readonly inspector: Pick<Connection['inspector'], 'findLogOffset'>;
 };
 
-/** Detects a RocketMQ slave that kept a deleted topic's queues, and so misses a new topic's messages. */
+/** Detects a RocketMQ slave that kept a deleted topic's queues, and lacks the new topic's messages. */
 export async function hasOtherQueues(
   readers: Readers,
   pair: Pair,
@@ -114,9 +114,7 @@ export async function hasOtherQueues(
   return (await Promise.all(results)).includes(true);
 }
 
-/**
- * Compares only the first entry that both brokers have, because stale entries are at a queue's start.
- */
+/** Compares two queues by their first common entry, because stale entries are at a queue's start. */
 async function differs(
   { inspector }: Readers,
   { master, slave }: Pair,

@@ -29,9 +29,7 @@ export interface Source {
   readonly isReplaced?: boolean;
 }
 
-/**
- * RocketMQ's defaults that differ from Gantry's, by role. Tests verify the broker's against RocketMQ.
- */
+/** RocketMQ's defaults that differ from Gantry's, by role. Tests check those of `broker` in RocketMQ. */
 export const OTHER_DEFAULTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   broker: {
     allAckInSyncStateSet: 'false',
@@ -72,7 +70,7 @@ export function settingsIn(survey: Survey, name: string, text: string | Buffer):
   return new Map(settings.map(({ key, raw }) => [key, raw.trim()]));
 }
 
-/** Returns the configuration that results from the usable settings. */
+/** Adds findings about the settings, and returns the configuration that the usable ones give. */
 export function judgeSettings<T extends Options>(
   survey: Survey,
   schema: Schema<T>,

@@ -48,7 +48,9 @@ export function surveyStore(
   }
 }
 
-/** Returns the problems of the files. */
+/**
+ * Adds the store's topics and consumer groups to the survey. Returns a problem for each damaged file.
+ */
 function readTables(survey: Survey, disk: Disk, folder: string, config?: BrokerConfig): string[] {
   const tables = {
     'topics.json': (bytes: Buffer) => {

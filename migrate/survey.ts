@@ -20,7 +20,7 @@ export interface SurveyedBroker {
   /** The settings as written, without the defaults that a running broker also shows. */
   readonly settings: Settings;
   readonly isInContainer: boolean;
-  /** Fields of a broker set that only Kubernetes knows. */
+  /** The broker set's `pod` and `storage` fields. Known only from resources of Apache's operator. */
   readonly placement?: Readonly<Record<string, unknown>>;
 }
 

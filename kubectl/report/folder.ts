@@ -46,7 +46,6 @@ export class ReportFolder {
     }
   }
 
-  /** Writes the list of contents. */
   finish(): void {
     writeFileSync(join(this.path, 'contents.txt'), `${this.contents.join('\n')}\n`, FILE);
   }

@@ -83,12 +83,13 @@ function shownSetting(key: string, value: unknown): unknown {
   return shownValue(key, text) === text ? value : LEFT_OUT;
 }
 
-/** Booleans and empty lists are kept. For example, an empty list of pull secrets is useful to know. */
+/**
+ * Whether a value is kept although its name suggests a secret, such as an empty list of pull secrets.
+ */
 function isHarmless(value: unknown): boolean {
   return typeof value === 'boolean' || (Array.isArray(value) && value.length === 0);
 }
 
-/** Keeps the names of environment variables, and drops their values. */
 function onlyNames(variables: unknown): unknown {
   if (!Array.isArray(variables)) return LEFT_OUT;
   return variables.map((variable: unknown) => {

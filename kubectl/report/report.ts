@@ -91,7 +91,7 @@ async function addEntities(
   folder.writeObjects(`${what.replaceAll(' ', '-')}.yaml`, what, own);
 }
 
-/** Does not select claims by the cluster's label. They lack it, because they outlive their cluster. */
+/** Adds the cluster's claims. Claims outlive their cluster, so they lack the cluster's label. */
 async function addClaims({ kubectl, live, folder }: Report): Promise<void> {
   const selector = `--selector=${labels.managedBy.name}=${MANAGED_BY}`;
   const all = await listObjects<KubeObject>(kubectl, ['persistentvolumeclaims', selector]);
@@ -112,7 +112,6 @@ async function addEvents({ kubectl, live, folder }: Report): Promise<void> {
   folder.writeText('events.txt', 'events', eventsText(events, names));
 }
 
-/** Adds the log of each pod, and the log from before its container's last restart. */
 async function addLogs(
   { kubectl, folder }: Report,
   pods: readonly PodObject[],
@@ -168,7 +167,7 @@ interface EventObject extends KubeObject {
   readonly series?: { readonly count?: number; readonly lastObservedTime?: string };
 }
 
-/** Keeps the events of objects whose names start with one of `names`, after `data-` for a claim. */
+/** Formats the events of objects whose names, without a claim's `data-`, start with one of `names`. */
 function eventsText(events: readonly EventObject[], names: readonly string[]): string {
   return events
     .filter(({ involvedObject: { name = '' } }) => {

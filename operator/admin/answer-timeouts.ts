@@ -6,7 +6,6 @@
 
 const TIMEOUT_MS = 2_000;
 const SHORT_TIMEOUT_MS = 500;
-/** A process that does not answer gets the full timeout on every n-th call. */
 const FULL_EVERY = 10;
 /** Maximum number of unresponsive processes that are tracked. The oldest entry is dropped first. */
 const SILENT_MAX = 1_000;

@@ -21,7 +21,7 @@ import type {
   TopicSettings,
 } from './facts.ts';
 
-/** Undefined if the broker does not report its identity. */
+/** Returns undefined if the broker does not report its identity or the range of its log. */
 export function brokerFactsOf(
   config: ReadonlyMap<string, string>,
   state: ReadonlyMap<string, string>,

@@ -18,7 +18,6 @@ interface LastBackup {
   readonly gapMs: number | undefined;
 }
 
-/** Returns an empty object if the broker makes no backups. */
 export function backupFactsOf(state: ReadonlyMap<string, string>): { backup?: BackupFacts } {
   const timeOf = (key: string): number | undefined => {
     const timeMs = new Date(Number(state.get(key))).getTime();

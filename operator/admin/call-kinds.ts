@@ -10,9 +10,9 @@ import type { ChangeAnswer, Refused } from './facts.ts';
 export interface Clients {
   /** The requests of this client are cancelled by `signal`. */
   readonly admin: DirectAdmin;
-  /** `signal` does not cancel this client, so that a switchover is not left half done. */
+  /** A client that `signal` does not cancel, so that a switchover is not left half done. */
   readonly sites: DirectAdmin;
-  /** `signal` does not cancel this client either. This client has its own connections. */
+  /** The client for users and tenants. It has its own connections, and `signal` does not cancel it. */
   readonly users: DirectAdmin;
   /** Whether the clients have credentials. */
   readonly signs: boolean;

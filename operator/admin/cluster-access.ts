@@ -49,7 +49,7 @@ type Methods = {
 };
 
 export interface ClusterAccess extends Methods, AsyncDisposable {
-  /** Returns an access that calls a secured cluster as `caller`. It closes with this access. */
+  /** Returns an access that calls a secured cluster as `caller`. Closing this access closes both. */
   as(caller: Caller): ClusterAccess;
 }
 
@@ -63,7 +63,6 @@ const HANDOVER_TIMEOUT_MS = 10_000;
 const NONE = 'none' as const;
 
 export const CALLS = {
-  /** The identity of a broker and how full its log is. */
   brokerFacts: polls(async (admin, address) =>
     brokerFactsOf(await admin.brokerConfig(address), await admin.runtimeInfo(address)),
   ),
@@ -83,7 +82,7 @@ export const CALLS = {
   updateControllerConfig: changes(({ admin }, address: string, settings: facts.Settings) =>
     admin.updateControllerConfig(address, settings),
   ),
-  /** Only the leading controller answers. `polls` would count a refusal as a timeout. */
+  /** Only the leading controller answers. This uses `asks`, as `polls` counts a refusal as a timeout. */
   replicas: asks(({ admin }, controller: string, groups: readonly string[]) =>
     admin.replicas(controller, groups).then(replicaSetsOf),
   ),
@@ -115,7 +114,7 @@ export const CALLS = {
     const answer = await readSiteGroups(siteOf(clients, brokers)).catch(refusalOf);
     return Array.isArray(answer) ? (answer as readonly SiteGroup[]) : undefined;
   }),
-  /** Makes these brokers' site the primary, without loss. This and `promote` may take 30 s. */
+  /** Makes these brokers' site the primary, without loss. This call and `promote` may take 30 s. */
   switchOver: changesMany((clients, brokers: facts.SiteBrokers) =>
     switchOver(siteOf(clients, brokers)).then(succeed, refusalOf),
   ),
@@ -123,7 +122,6 @@ export const CALLS = {
     applyPromotion(siteOf(clients, brokers), shown).then(succeed, refusalOf),
   ),
 
-  /** The brokers that a name server knows. */
   routedBrokers: polls<readonly facts.RoutedBroker[]>(async (admin, nameServer) => {
     const { brokers } = await admin.clusterInfo(nameServer);
     return Array.from(brokers.values(), ({ brokerName, cluster, addresses }) => {
@@ -199,7 +197,7 @@ export const CALLS = {
   removeUser: changes(({ users }, address: string, name: string) =>
     users.deleteUser(address, name),
   ),
-  /** Makes changes of users stop waiting for the broker group `group`. */
+  /** Makes the brokers forget the broker group `group`, so that changes of users do not wait for it. */
   forgetBrokerGroup: changes(async ({ users }, address: string, group: string) => {
     const known = await users.brokerGroups(address);
     if (known.includes(group)) await users.forgetBrokerGroup(address, group);
@@ -254,7 +252,6 @@ function settingsOf(settings: ReadonlyMap<string, string>): facts.Settings {
   return Object.fromEntries(settings);
 }
 
-/** Builds the connection that the operations of `gantry admin site` need. */
 function siteOf({ runtime, sites }: Clients, brokers: facts.SiteBrokers): SiteConnection {
   const routes = Array.from(brokers, ([brokerName, all]) => {
     return [brokerName, { brokerName, cluster: '', addresses: new Map(all.entries()) }] as const;

@@ -14,7 +14,6 @@ import { inBatches } from './in-batches.ts';
 /** The timeout is long because the broker scans all light queues, and may have millions. */
 const BACKLOG_TIMEOUT_MS = 20_000;
 
-/** Reads the contents of all topics, unless `only` is given. */
 export async function readContents(
   admin: DirectAdmin,
   address: string,
@@ -53,7 +52,9 @@ export async function withDeletedGroups(
   }));
 }
 
-/** The groups that may own a retry topic. POP appends `_TOPIC` or `+TOPIC`; groups may have `_` too. */
+/**
+ * The groups that may own a retry topic. POP appends `_TOPIC` or `+TOPIC`, but groups may contain `_`.
+ */
 function possibleOwners(retryTopic: string): string[] {
   const name = retryTopic.slice('%RETRY%'.length);
   return Array.from(name.matchAll(/[_+]|$/g), ({ index }) => name.slice(0, index));

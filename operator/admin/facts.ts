@@ -68,7 +68,6 @@ export interface ControllerFacts {
 
 /** The replicas of one broker group, as the controllers know them. */
 export interface ReplicaSet {
-  /** Undefined while there is no master. */
   readonly masterId: number | undefined;
   readonly masterEpoch: number;
   readonly syncStateSetEpoch: number;
@@ -80,7 +79,6 @@ export interface Replica {
   /** The address that the replica gives to clients. */
   readonly address: string;
   readonly isAlive: boolean;
-  /** Whether the replica is in the SyncStateSet. */
   readonly isInSync: boolean;
 }
 
@@ -152,7 +150,7 @@ export interface TopicContents {
   /** Store time of the newest message; absent if there is none, or the broker does not report it. */
   readonly newestMs?: number;
   readonly retentionHours?: number;
-  /** The keys of a compacted topic must stay, even after every group has read them. */
+  /** Whether the topic is compacted. Its keys must be kept, even after every group has read them. */
   readonly isCompacted?: boolean;
   /** The topic's lite topics. Other light queues belong to `%LMQ%`, a topic without queues. */
   readonly light?: Omit<LightBacklog, 'topic'>;

@@ -22,7 +22,7 @@ export async function removeTopicsAndGroups(
     await admin.deleteRoute(nameServer, { topic, clusterName });
   };
   for (const topic of topics) {
-    // Somebody may be creating the topic right now, on one broker group after another.
+    // Check the other groups again, because somebody may be creating the topic on one after another.
     const found = await Promise.all(witnesses.map((at) => admin.findTopic(at, topic)));
     if (found.some((one) => one !== undefined)) continue;
     // If a name server does not answer, it keeps the route until it restarts.

@@ -21,10 +21,9 @@ interface Opened {
   readonly close: () => Promise<unknown>;
 }
 
-/** The open `ClusterAccess` of each caller, keyed by the caller as text. All of them share the map. */
+/** The open `ClusterAccess` of each caller, keyed by the caller's JSON. All accesses share one map. */
 type Callers = Map<string, Opened & { readonly usedMs: number }>;
 
-/** Opens an access to running servers. Dispose of the access to close its connections. */
 export function liveAccess(runtime: Runtime): ClusterAccess {
   return open(runtime, {}, new Map()).access;
 }

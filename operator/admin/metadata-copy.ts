@@ -63,7 +63,7 @@ export async function copyTopics(
   return wanted.filter(({ topic }) => after.has(topic)).length;
 }
 
-/** Never reduces the number of queues, because that would hide the messages in the removed queues. */
+/** Returns `topic` with at least the queues of `before`, because fewer queues would hide messages. */
 function withQueuesOf(
   topic: TopicSettings,
   before: Pick<TopicSettings, 'readQueues' | 'writeQueues'> = topic,

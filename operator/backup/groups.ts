@@ -40,7 +40,7 @@ export interface GroupBucket {
   readonly properties: Properties;
 }
 
-/** A group that is being removed counts as holding messages until it is stopped. */
+/** Whether the group may hold messages. A group that is being removed does until it is stopped. */
 export function holdsMessages({ isWanted, was }: Group): boolean {
   return isWanted || was?.drain?.step !== 'Stopping';
 }
@@ -88,7 +88,7 @@ function restoreOf(group: Group, isBeginning: boolean): GroupRestore | undefined
   return isUnused(group) ? 'Restoring' : 'Skipped';
 }
 
-/** A broker opens its port only after its store is completely restored. */
+/** Whether a broker of the group has run. A broker opens its port only after a complete restore. */
 function hasStarted({ brokers, replicas, set }: Group): boolean {
   if (set === undefined) return false;
   return (

@@ -48,7 +48,6 @@ function factsOf({ brokers }: Group) {
   return brokers.flatMap(({ name, facts }) => (facts?.backup ? [{ name, ...facts.backup }] : []));
 }
 
-/** Returns the report of the broker that has seen the newest backup. */
 function bestInformed(group: Group) {
   return factsOf(group)
     .filter(({ isKnown }) => isKnown)
@@ -120,7 +119,7 @@ function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<
   }
 }
 
-/** Includes milliseconds, because users copy the time into `restore.until`. */
+/** Formats a time with milliseconds, because users copy the time into `restore.until`. */
 function show(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

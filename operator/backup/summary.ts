@@ -33,7 +33,7 @@ interface Component {
   readonly backups?: SetBackups;
 }
 
-/** The time range to which all parts can be restored. There is none if a part has no backup. */
+/** The time range to which all groups or sets can be restored; empty if one of them has no backup. */
 export function summaryOf(each: readonly (BackupSummary | undefined)[]): BackupSummary {
   const lasts = each.flatMap((one) => one?.lastAt ?? []).toSorted();
   const froms = each.flatMap((one) => one?.restorableFrom ?? []).toSorted();
@@ -53,7 +53,6 @@ export function worstOf<C extends StatedCondition<Type>>(conditions: readonly C[
   return { ...worst, message: messages.join('\n').slice(0, MESSAGE_CHARACTERS_MAX) };
 }
 
-/** The result is empty if the component uses no bucket. */
 export function backupsOfComponent(status: {
   readonly backup?: BackupSummary;
   readonly conditions?: readonly Condition[];

@@ -51,7 +51,6 @@ const ofSet: Readonly<Record<SetAction['kind'], true>> = {
   StopGroup: true,
 };
 
-/** Whether the action is one that only broker sets have. */
 export function isOfSet(action: Action): action is SetAction {
   return Object.hasOwn(ofSet, action.kind);
 }
@@ -63,7 +62,7 @@ export interface CopyMetadata {
   /** Topics that `to` has already. */
   readonly exceptTopics: readonly string[];
   readonly thenOpen: boolean;
-  /** Set if `to` returns with its old claims. Lists what is deleted first, as a person approved. */
+  /** Set if `to` returns with its old claims: what to delete before the copy, as a person approved. */
   readonly leftovers?: {
     readonly topics: readonly string[];
     readonly groups: readonly string[];
@@ -87,7 +86,6 @@ export interface MarkDrained {
   readonly claims: readonly { readonly name: string; readonly uid: string }[];
 }
 
-/** Annotates a claim with the `tierId` of its broker group. */
 export interface MarkTierId {
   readonly kind: 'MarkTierId';
   readonly claim: string;

@@ -86,7 +86,6 @@ function withReachedMin(wanted: Properties, group: ObservedGroup): Properties {
   return { ...wanted, [MIN]: String(before) };
 }
 
-/** False if the group has another owner, or if the group is not wanted and does not exist. */
 function isRendered(group: ObservedGroup): boolean {
   return group.foreign === undefined && (group.isWanted || hasObjects(group));
 }

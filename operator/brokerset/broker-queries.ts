@@ -177,7 +177,6 @@ export async function queryBroker(
   };
 }
 
-/** How many name servers have routes to one group. */
 export function routesTo(brokerName: string, cluster: string, answers: Answers): Routes {
   const answered = answers.filter((answer) => answer !== undefined);
   const leading = answered.filter((brokers) =>

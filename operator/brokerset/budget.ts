@@ -41,7 +41,6 @@ export function findFullBlock(
   return { reason: 'TooFewLeft', message: whyUnknown(observed) };
 }
 
-/** Why it is unknown which brokers of a group are in sync. */
 function whyUnknown({ brokerSet, leader }: Observed): string {
   if (isDledger(brokerSet.spec)) return 'no master says which brokers are in sync';
   if (leader !== undefined) return 'the controllers do not know its brokers yet';
@@ -76,7 +75,7 @@ function findShortage(group: ObservedGroup, spec: BrokerSetSpec): Eviction | und
   return { reason: 'TooFewLeft', message };
 }
 
-/** Requires a ready pod. Before that, the controllers may still describe the previous pod. */
+/** Whether a broker counts as in sync. Until its pod is ready, the controllers may mean the old pod. */
 function counts({ membership, pod }: ObservedBroker): boolean {
   return membership?.isInSync === true && pod?.isReady === true;
 }

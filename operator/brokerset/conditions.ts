@@ -42,7 +42,6 @@ import { awaitsBrokers } from './scaling/new-groups.ts';
 import { isReturning } from './scaling/witnesses.ts';
 import { tieringConditions } from './tiering/status.ts';
 
-/** What the status is made from: the observed state, the plan, and the results of its actions. */
 export interface StatusFacts extends Findings {
   readonly observed: Observed;
   readonly plan: Plan;
@@ -133,7 +132,6 @@ function withoutServers(observed: Observed): StatedCondition<'Reconciling'> | un
   return missing === undefined ? undefined : underWay('ApplyingConfig', missing);
 }
 
-/** The objects that the spec refers to and that do not exist. */
 function missingServers(observed: Observed): string[] {
   const { brokerSet, controllers, groups, nameServers } = observed;
   const { spec } = brokerSet;
@@ -181,7 +179,6 @@ function isMasterless({ replicas }: ObservedGroup): boolean {
   return replicas !== undefined && replicas.masterId === undefined;
 }
 
-/** Whether the group has fewer brokers known to be in sync than the spec asks for. */
 export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
   return holdsMessages(group) && (inSyncOf(group) ?? Infinity) < specOf(group, spec).replicas;
 }
@@ -227,7 +224,6 @@ function drainCondition({ observed, plan: { replicas, scaling } }: StatusFacts):
     : { type, status: 'True', reason: blocked.reason, message: blocked.message };
 }
 
-/** The `Ready` condition: whether all groups accept messages, and if not, why. */
 function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): StatedCondition {
   const type = 'Ready';
   const { brokerSet, groups, isDeleting } = observed;
@@ -261,14 +257,13 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
   return { type, status: 'True', reason: 'Degraded', message: `${message}, but ${late}` };
 }
 
-/** Whether the group takes messages and name servers have routes to it. */
 export function isReadyGroup(group: ObservedGroup, plan: Plan): boolean {
   return takesMessages(group, plan) && !isMissingRoutes(group);
 }
 
 /**
- * A standby group gets its messages from the primary. The state of the link between the sites is
- * ignored, so that a broken link delays no change at this site.
+ * Whether the group takes messages from clients or, at a standby, from the primary. The link between
+ * the sites is ignored, so that a broken link delays no change at this site.
  */
 function takesMessages(group: ObservedGroup, plan: Plan): boolean {
   const { role } = group.site ?? {};
@@ -311,7 +306,9 @@ function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
   return `${name} has no master: ${why}`;
 }
 
-/** A store may also refuse messages for reasons that appear only in its log. */
+/**
+ * Why the master refuses messages. Reasons other than a full disk appear only in the broker's output.
+ */
 function whyUnwritable(
   { claims: [claim], facts }: ObservedGroup,
   { diskWatermarks: { rejectAt } }: BrokerSet['spec'],

@@ -19,7 +19,6 @@ import { hasTieredObjects, keptObjectsEvents, whyObjectsStay } from './tiering/o
 const { name } = finalizers.drain;
 const finalizer = { resource: resources.brokerSets, name };
 
-/** Adds the finalizer if the set must be drained before it is deleted, or if it has a bucket. */
 export async function holdForDrain(
   object: LiveBrokerSet,
   brokerSet: BrokerSet,

@@ -1,7 +1,7 @@
 /**
- * Counts pods that disappeared although the operator did not delete them: how many in a row before a
- * pod stayed ready, and how many were evicted by their nodes. Kubernetes replaces these pods at once,
- * but a person has to know if it happens repeatedly. Pure.
+ * Counts pods that disappeared although the operator did not delete them. It counts the losses since a
+ * pod last stayed ready, and the evictions by nodes. Kubernetes replaces these pods at once, but a
+ * person has to know if it happens repeatedly. Pure.
  */
 import {
   EVICTIONS_MAX,

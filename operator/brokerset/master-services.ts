@@ -9,7 +9,7 @@ interface LiveService extends KubeObject {
   readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
 }
 
-/** `applied`: the names of the objects that the reconcile has applied. */
+/** Makes the set's Services select all brokers, except those that this reconcile has `applied`. */
 export async function widenOtherServices(
   set: KubeObject,
   applied: ReadonlySet<string>,

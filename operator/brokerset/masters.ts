@@ -16,7 +16,6 @@ export interface HandOver {
   readonly message: string;
 }
 
-/** Returns undefined if the broker's pod cannot be reached. */
 export function handOverOf({ group, pod }: ObservedBroker, why: string): HandOver | undefined {
   if (pod?.ip === undefined) return undefined;
   const address = formatAddress({ host: pod.ip, port: BROKER_PORT });
@@ -87,7 +86,7 @@ export function planRollHandOver(roll: RollPlan, observed: Observed): RollHandOv
   };
 }
 
-/** A master always hands over before its volume is deleted: with `Async`, replicas may lag. */
+/** Whether to hand over now. A master always does before its volume is deleted, as replicas may lag. */
 function isHandOverDue({ action, gates }: RollPlan, isEnabled: boolean): boolean {
   if (action === undefined) return gates.length === 1 && gates[0]?.gate === 'SuccessorCaughtUp';
   return action.reason === 'Outdated' && (isEnabled || action.claim !== undefined);
@@ -122,7 +121,7 @@ export function planBalance(observed: Observed): HandOver | undefined {
   return undefined;
 }
 
-/** Judges by disk usage, because a replica never reports that it is writable. */
+/** Whether the broker has disk space to be master. A replica never reports that it is writable. */
 function hasRoom({ facts }: ObservedBroker, { brokerSet: { spec } }: Observed): boolean {
   return 100 * (facts?.diskUsed ?? 0) < spec.diskWatermarks.forceCleanAt;
 }

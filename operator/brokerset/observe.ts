@@ -116,7 +116,7 @@ export async function observe(
   };
 }
 
-/** Indexes of all groups that are wanted, or that have any object besides a claim. */
+/** Indexes of the groups that are wanted, are in the status, or have any object besides a claim. */
 function indexesOf({ object, brokerSet, context: { caches } }: QueriedSet): number[] {
   const prefix = `${groupPrefix(brokerSet)}-`;
   const owned = [resources.statefulSets, resources.configMaps, resources.services]
@@ -145,7 +145,6 @@ function withClaims(group: Parameters<typeof brokersOf>[0], isNew: boolean, quer
   );
 }
 
-/** Observes the Kubernetes objects of a group. The group's brokers are queried later. */
 async function observeObjects(index: number, queried: QueriedSet) {
   const { object, brokerSet, context } = queried;
   const { caches } = context;

@@ -56,11 +56,9 @@ export interface ObservedGroup extends ObservedUnit {
   readonly brokers: readonly ObservedBroker[];
   /** What the controllers know of the group; undefined if they do not answer or do not know it. */
   readonly replicas: ReplicaSet | undefined;
-  /** What a forced election would do; queried only while the group has no master. */
+  /** What a forced election would do; queried only while the group has no working master. */
   readonly preview?: ElectionPreview | undefined;
-  /** What the group's master reports about its store. */
   readonly facts: BrokerFacts | undefined;
-  /** The group's current `broker.conf`. */
   readonly file: Properties | undefined;
   /** Why a node evicted a pod that the last status lists. Looked up only after the pod is gone. */
   readonly eviction: string | undefined;
@@ -217,7 +215,6 @@ export function specOf<Spec extends ReplicaSpec>(group: GroupState, spec: Spec):
   return { ...spec, replicas: ofHistory || (brokerCount(group) ?? spec.replicas) };
 }
 
-/** Whether the group has any object in Kubernetes besides claims. */
 export function hasObjects({
   set,
   brokers,
@@ -240,7 +237,6 @@ export function waitsForLeader(
   return hasNone && leader === undefined && (controllers ?? []).length > 0;
 }
 
-/** Whether all name servers have answered and none has a route to the group. */
 export function isUnrouted({ routes: { asked, answered, leading } }: ObservedGroup): boolean {
   return asked > 0 && answered === asked && leading === 0;
 }
@@ -254,7 +250,6 @@ export function isMissingRoutes(group: ObservedGroup): boolean {
   return leading < answered || (isNew(group) && leading === 0);
 }
 
-/** Whether a broker with these settings lets clients write. */
 export function takesWrites(settings: Settings | undefined): boolean {
   return (Number(settings?.['brokerPermission']) & MAY_WRITE) !== 0;
 }

@@ -65,7 +65,6 @@ export interface PlannedGroup extends GroupShape {
 }
 
 export interface Plan extends WorkloadPlan<QuietAction, DisruptiveAction> {
-  /** The Kubernetes objects that each group should have. */
   readonly groups: readonly PlannedGroup[];
   readonly scaling: ScalingPlan;
   readonly replicas: ReplicaPlan;

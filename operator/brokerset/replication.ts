@@ -2,7 +2,6 @@
 import type { Replica, ReplicaSet } from '../admin/mod.ts';
 import type { ObservedBroker, ObservedGroup } from './observed.ts';
 
-/** Adds the controllers' information to each broker. */
 export function withReplicas(
   brokers: readonly ObservedBroker[],
   known: ReplicaSet | undefined,
@@ -51,13 +50,11 @@ function hostOf(ip: string): string {
   return ip.includes(':') ? `[${ip}]` : ip;
 }
 
-/** The number of brokers that are in sync; undefined: unknown. */
 export function inSyncOf({ brokers, replicas }: ObservedGroup): number | undefined {
   if (replicas === undefined) return undefined;
   return brokers.filter(({ membership }) => membership?.isInSync === true).length;
 }
 
-/** The number of in-sync brokers that the master requires before it takes messages. */
 export function inSyncMin({ settings }: Pick<ObservedGroup, 'settings'>): number {
   return Number(settings?.['minInSyncReplicas'] ?? 1);
 }
@@ -75,7 +72,6 @@ export function isHeldByControllers(group: ObservedGroup): boolean {
   return end > 0 && lacksReplicas(group) && copies.length >= inSyncMin(group);
 }
 
-/** Whether too few replicas are in sync for senders; false if the number is unknown. */
 export function lacksReplicas(group: ObservedGroup): boolean {
   return (inSyncOf(group) ?? Number.POSITIVE_INFINITY) < inSyncMin(group);
 }

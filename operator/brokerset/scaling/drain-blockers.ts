@@ -34,7 +34,7 @@ export interface Block extends DrainBlock {
 
 const BLOCKERS_SHOWN = 5;
 
-/** Why `leaving` cannot be removed now. If `keepsHistory` is true, unread messages are allowed. */
+/** Why `leaving` cannot be removed now. If `keepsHistory` is true, unread messages do not block. */
 export function findBlock(
   leaving: ObservedGroup,
   facts: ScalingFacts,
@@ -82,8 +82,8 @@ function listOf(shown: readonly string[], more: number): string {
 }
 
 /**
- * Omits topics that were never written to on a tiered group that is closed for writing. Such a group
- * still gets every new `Topic` while it serves its history.
+ * The group's topics. If it is tiered and closed for writing, topics that were never written to are
+ * omitted, because a group that serves its history still gets every new `Topic`.
  */
 function topicsInUse({ contents = [], file, topics = [] }: ObservedGroup, { spec }: ScalingFacts) {
   if (spec.tiering === undefined || writeAccessOf(file ?? {}) === 'Open') return topics;
@@ -138,7 +138,6 @@ function lastingBlockers(
   ];
 }
 
-/** A group that receives the messages after the leaving group is removed. */
 interface RemainingGroup {
   readonly set: string;
   readonly name: string;

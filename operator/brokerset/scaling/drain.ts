@@ -30,7 +30,7 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
   const access = leavingAccess(leaving);
   if (access === 'Closed') return planClosed(leaving, facts);
   if (isPastChecking(leaving)) return planStop(leaving, facts);
-  // This step replaces the group's pods, so a missing answer must not restart the checks.
+  // `Discarding` replaces the group's pods, so a missing answer must not restart the checks.
   if (leaving.was?.drain?.step === 'Discarding') return planEnd(leaving, facts);
   return planChecks(leaving, access, facts);
 }
@@ -93,8 +93,8 @@ function planClosed(leaving: ObservedGroup, facts: ScalingFacts): Draining {
 }
 
 /**
- * False while the broker runs and answers: its contents are then checked in each reconcile, even if the
- * broker is about to be stopped.
+ * Whether the checks of a group in `Stopping` are over. While its broker runs and answers, its contents
+ * are still checked in each reconcile.
  */
 function isPastChecking(leaving: ObservedGroup): boolean {
   if (!isToStop(leaving)) return false;
@@ -140,7 +140,7 @@ interface Blocked extends ScalingFacts {
   readonly access: WriteAccess;
 }
 
-/** A group that is closed for writing stays closed while consumers read the rest. */
+/** Plans a blocked drain. A group that is closed for writing stays so while consumers read the rest. */
 function stay(leaving: ObservedGroup, { blocked, access, ...facts }: Blocked): Draining {
   const { blockers, isUnread: _isUnread, ...block } = blocked;
   const mayPass = block.reason === 'NotEmpty' || block.reason === 'Unknown';
@@ -227,7 +227,7 @@ function stopPods(
       waiting: [`${name} is being stopped`],
     };
   }
-  // A suspension also stops the pods. Go back to `Checking`, so that this does not end the wait.
+  // A suspension also stops the pods. Go back to `Checking`, so that the removal still waits.
   return {
     waiting: [wait],
     ...(facts.spec.suspend && { note: noteOf(leaving, 'Checking', facts) }),

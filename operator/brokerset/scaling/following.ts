@@ -105,7 +105,7 @@ export function holdingNewGroups(plan: ReplicaPlan, { groups, site }: Observed):
   };
 }
 
-/** Groups whose removal this standby has missed, or that the primary never had. */
+/** One message for each group whose removal this standby has missed, or that the primary never had. */
 export function findLeftBehind({ brokerSet, groups, site }: Observed): string[] {
   if (site?.isFollowing !== true || site.peerGroups.length === 0) return [];
   return groups
@@ -120,7 +120,7 @@ export function findLeftBehind({ brokerSet, groups, site }: Observed): string[] 
     );
 }
 
-/** A standby group's write access. It copies the primary's, because the standby routes to it. */
+/** A standby group's write access. It equals the primary's, as the standby routes clients there. */
 export function followedAccess(group: ObservedGroup): WriteAccess {
   const { file, peerSettings, site } = group;
   if (peerSettings !== undefined && site?.role === 'standby') {

@@ -18,7 +18,7 @@ interface History {
   readonly expiresMs: number | undefined;
 }
 
-/** Returns undefined if the set keeps no history, or if the group is not known to have a history. */
+/** Finds the group's unexpired messages. Undefined if none are known, or the set keeps no history. */
 export function findHistory(group: ObservedGroup, facts: ScalingFacts): History | undefined {
   if (!keepsHistory(facts)) return undefined;
   const restoredMs = Date.parse(group.file?.['retentionStartsAt'] ?? '') || 0;

@@ -11,7 +11,6 @@ import {
 
 export interface ScalingFacts {
   readonly groups: readonly ObservedGroup[];
-  /** Groups of other sets of the cluster. */
   readonly otherGroups: readonly OtherGroup[];
   readonly metadata: Approver;
   readonly spec: BrokerSetSpec;

@@ -31,7 +31,7 @@ export function lostAt(site: Found<BrokerSite>): number {
   return typeof site === 'object' ? (site.lostMessages ?? 0) : 0;
 }
 
-/** The brokers that hold or may hold lost messages. If `site` is removed, uses the last status. */
+/** The brokers that hold or may hold lost messages. If there is no `site`, the last status helps. */
 export function holdersOfLostMessages(group: ObservedGroup, { site }: Sites): LostMessageHolder[] {
   const { brokers, was } = group;
   // A broker that is not wanted and has no pod is not among `brokers`, but may have a volume.
@@ -73,7 +73,6 @@ export function findLost(group: ObservedGroup): string | undefined {
   return count === undefined ? undefined : `${keepsText(name, count)}. ${LOST_ADVICE}`;
 }
 
-/** Returns the name of a broker that may hold lost messages but does not report their number. */
 export function findSilentBroker(group: ObservedGroup, sites: Sites): string | undefined {
   return holdersOfLostMessages(group, sites).find(({ count }) => count === undefined)?.name;
 }

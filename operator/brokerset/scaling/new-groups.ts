@@ -53,7 +53,7 @@ export function awaitsBrokers(group: ObservedGroup, spec: BrokerSetSpec): boolea
   return isClosed && (inSyncOf(group) ?? 1) < inSyncReplicas(spec);
 }
 
-/** Whether topics can be copied from the group, either now or after the group is up again. */
+/** Whether the group is wanted and open, even if it is down. Topics are copied from these groups. */
 export function isOpen({ isWanted, file }: ObservedGroup): boolean {
   return isWanted && file !== undefined && writeAccessOf(file) === 'Open';
 }

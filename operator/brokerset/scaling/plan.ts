@@ -28,7 +28,6 @@ import { findLeavingGroup, isLeaving, type ScalingFacts } from './leaving-groups
 import { accessOf, planFilling } from './new-groups.ts';
 
 export interface ScalingPlan {
-  /** What clients may do on each group, by its name. */
   readonly access: ReadonlyMap<string, WriteAccess>;
   readonly copy: CopyMetadata | undefined;
   readonly readers: readonly CopyReaders[];
@@ -36,7 +35,6 @@ export interface ScalingPlan {
   readonly disruptive: StopGroup | RemoveGroup | undefined;
   readonly drains: ReadonlyMap<string, DrainNote>;
   readonly blocked: DrainBlock | undefined;
-  /** Human-readable descriptions of what each step waits for. */
   readonly waiting: readonly string[];
 }
 

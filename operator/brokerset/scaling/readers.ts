@@ -17,7 +17,7 @@ export function findReadersToCopy(
     return isNeeded ? [{ kind: 'CopyReaders', from: from.name, to: to.name }] : [];
   };
   return witnesses.flatMap((other) => [
-    // Copy no readers to an empty group. They have nothing to miss, and would keep delaying the drain.
+    // Copy no readers to an empty broker group. They can miss nothing, and would delay the drain.
     ...(isEmpty ? [] : copy(other, leaving)),
     ...copy(leaving, other),
   ]);

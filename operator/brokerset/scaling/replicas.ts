@@ -24,7 +24,7 @@ import {
 } from '../observed.ts';
 import { inSyncMin } from '../replication.ts';
 
-/** Carried out by applying the group with one pod less. */
+/** Removes a broker. This is done by applying the group's StatefulSet with one pod less. */
 export interface RemoveBroker {
   readonly kind: 'RemoveBroker';
   readonly group: string;
@@ -49,7 +49,6 @@ export interface ReplicaPlan {
   readonly notYet: ReadonlySet<string>;
   /** Why unwanted brokers stay until a person decides about their lost messages. */
   readonly blocked: readonly string[];
-  /** Human-readable descriptions of what each step waits for. */
   readonly waiting: readonly string[];
 }
 
@@ -145,14 +144,14 @@ function isNew(group: ObservedGroup): boolean {
   );
 }
 
-/** Whether claims may be missing without an approval: the group was drained or created suspended. */
+/** Whether the group is expected to have no claims, because it was drained or created suspended. */
 function hasLostNothing({ was }: ObservedGroup): boolean {
   return was?.drain?.step === 'Stopping' || (was?.brokers ?? was?.volumes) === undefined;
 }
 
 function grow(group: ObservedGroup, pods: number, replicas: number): GroupPlan {
   const isKnown = group.replicas?.replicas.some(({ isInSync }) => isInSync) === true;
-  // For a restored group, the controllers' state describes its former brokers.
+  // A restored group counts as unknown, because the controllers still describe its former brokers.
   if (isKnown && !isNew(group)) return { group, pods: replicas };
   const waiting = `${group.name} gets more brokers once the controllers know its first one`;
   return { group, pods: Math.max(pods, 1), waiting };
@@ -163,7 +162,6 @@ function keepsCopy({ claims, membership, pod }: ObservedBroker): boolean {
   return membership?.isInSync === true && !isGoing;
 }
 
-/** Why the last broker of the group cannot be removed now. */
 function findShrinkBlock(group: ObservedGroup, pods: number): string | undefined {
   const { brokers, name } = group;
   const removed = brokers.find((one) => ordinalOf(one) >= pods && one.pod !== undefined);

@@ -40,11 +40,9 @@ export interface RoleKeys {
 }
 
 export interface OperatorOptions {
-  /** The operator's version. Components run this version unless their spec names another. */
   readonly version: string;
   /** The known options of each role, used to check the keys in the role's configuration file. */
   readonly keys: RoleKeys;
-  /** The registry for the operator's metrics; a new one by default. */
   readonly registry?: MetricsRegistry;
 }
 

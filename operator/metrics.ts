@@ -56,7 +56,6 @@ export function operatorMeter(registry: MetricsRegistry) {
 
 export type OperatorMeter = ReturnType<typeof operatorMeter>;
 
-/** Records the number and duration of calls to the API server. */
 export function timeCalls(meter: OperatorMeter) {
   return (method: string, status: number, durationMs: number): void => {
     meter.gantry_operator_api_request_duration_seconds

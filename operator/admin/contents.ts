@@ -52,9 +52,7 @@ export async function withDeletedGroups(
   }));
 }
 
-/**
- * The groups that may own a retry topic. POP appends `_TOPIC` or `+TOPIC`, but groups may contain `_`.
- */
+/** The possible groups of a retry topic. POP appends `_TOPIC` or `+TOPIC`; a group may contain `_`. */
 function possibleOwners(retryTopic: string): string[] {
   const name = retryTopic.slice('%RETRY%'.length);
   return Array.from(name.matchAll(/[_+]|$/g), ({ index }) => name.slice(0, index));

@@ -20,7 +20,6 @@ import type { BrokerFacts, ReplicaSet } from '../admin/mod.ts';
 import { controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { ObservedUnit } from '../workload/unit.ts';
 
-/** The fields of an observed broker group that this file reads. */
 export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 'claims'> {
   readonly index: number;
   readonly file: Properties | undefined;

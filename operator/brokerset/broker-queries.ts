@@ -191,7 +191,6 @@ function movingGroups(groups: readonly ObservedGroup[]): ObservedGroup[] {
   return groups.filter((group) => group === leaving || isReturning(group));
 }
 
-/** Whether any group is leaving, returning, or about to be opened. */
 function isScaling(groups: readonly ObservedGroup[]): boolean {
   return movingGroups(groups).length > 0 || groups.some((it) => isUnopened(it) && isServing(it));
 }
@@ -257,7 +256,6 @@ export function queryLeftoverUsers(
   );
 }
 
-/** Queries the groups of the cluster's other sets, but only while this set scales. */
 export async function queryOtherGroups(
   groups: readonly ObservedGroup[],
   queried: QueriedSet,

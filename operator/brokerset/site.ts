@@ -45,7 +45,7 @@ export async function queryPeer(
   return { ...group, peerSettings: settings, peerLostMessages: lostAt(peer) };
 }
 
-/** Queries the other site directly. Local brokers contact it only if one of them is elected. */
+/** Queries the other site directly if the group has no master. Only an elected broker contacts it. */
 export async function queryPeerSite(
   group: ObservedGroup,
   { brokerSet, context: { access, signal } }: QueriedSet,
@@ -105,7 +105,7 @@ export function siteProperties(
   };
 }
 
-/** A broker refuses the address of another site until it has been restarted with `siteName`. */
+/** `file` without the other site's options if the broker runs without `siteName`, and refuses them. */
 export function acceptedBy(
   { settings }: ObservedBroker,
   file: Properties | undefined,

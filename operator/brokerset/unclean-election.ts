@@ -71,9 +71,9 @@ export function planElections(observed: Observed): ElectionPlan {
 }
 
 /**
- * Whether all brokers of a standby run with empty stores, and the primary has at least their former
- * data. The controllers' generation must also be above the primary's. Only then is the elected broker
- * unable to accept messages, even if the link fails now (ADR 65).
+ * Whether an election at a standby loses nothing: all its brokers run with empty stores, and the
+ * primary has at least their former data. The controllers' generation must also be above the primary's,
+ * so that the elected broker cannot accept messages even if the link fails now (ADR 65).
  */
 function canCopyAgain(group: ObservedGroup, preview: ElectionPreview, observed: Observed): boolean {
   const { own: primary } = group.peerSite ?? {};

@@ -146,7 +146,7 @@ async function askCertManager(securing: Securing): Promise<Offer> {
   return { ...offer, ...issuance };
 }
 
-/** Includes the groups of running sets, which may exceed the cluster's spec after `kubectl scale`. */
+/** The certificate's names. They cover all running groups, even those added by `kubectl scale`. */
 function namesOf({ cluster, children }: Securing): string[] {
   const wanted = childrenOf(cluster)
     .filter(({ kind }) => kind === 'BrokerSet')

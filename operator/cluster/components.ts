@@ -65,7 +65,6 @@ export interface LiveChild {
   /** Whether the component is ready, idle, and runs one version. The next component may then begin. */
   readonly isSettled: boolean;
   readonly phase: Phase | undefined;
-  /** Why the component is not ready. */
   readonly reason: string;
   readonly message: string;
   readonly stalled: { readonly reason: StalledReason; readonly message: string } | undefined;
@@ -122,7 +121,7 @@ export function liveChild(component: LiveComponent): LiveChild {
   };
 }
 
-/** Ignores waiting for a Gateway, which may never answer and must not delay security or upgrades. */
+/** Whether the work changes pods. A wait for a Gateway may never end, and must not delay other steps. */
 function concernsPods(work: Work | undefined): boolean {
   return work !== undefined && work.reason !== 'Exposing';
 }
@@ -136,7 +135,9 @@ interface Grouped {
   readonly status?: { readonly groupStatus?: readonly { readonly index: number }[] };
 }
 
-/** `set` is a BrokerSet with or without its defaults. Groups that are being removed count too. */
+/**
+ * The set's group prefix and number of used indexes, including leaving groups. `set` may lack defaults.
+ */
 export function groupCountOf(name: string, set: object): readonly [string, number] {
   const { spec = {}, status = {} } = set as Grouped;
   const { groupPrefix = name, groups = 1, retire = [] } = spec;
@@ -154,7 +155,6 @@ type ReportedState = Pick<
   'isReady' | 'reason' | 'message' | 'stalled' | 'problems' | 'work'
 >;
 
-/** Ignores a status that describes an older generation of the spec. */
 function reportedState({ metadata, status = {} }: LiveComponent): ReportedState {
   if (status.observedGeneration !== metadata.generation) {
     return notYetObserved('it has not processed its newest spec');
@@ -216,7 +216,7 @@ function problemsOf(conditions: readonly Condition[]): string[] {
 
 const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies ConditionType[];
 
-/** Also uses the risks reported for an older spec, because a new spec moves no pod at once. */
+/** The component's risks, even if reported for an older spec: a new spec moves no pod at once. */
 function risksOf({ status }: LiveComponent): string[] {
   return (status?.conditions ?? [])
     .filter(({ type, status: is }) => SAFE.includes(type) && is !== 'True')
@@ -253,7 +253,6 @@ function isStalledReason(reason: string): reason is StalledReason {
   return Object.hasOwn(conditionTypes.Stalled.reasons, reason);
 }
 
-/** Whether the cluster has created the component. */
 export function isOwn(component: KubeObject, cluster: KubeObject): boolean {
   return controllerOf(component)?.uid === cluster.metadata.uid;
 }

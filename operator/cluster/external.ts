@@ -23,7 +23,7 @@ import {
 import type { Stalled } from './plan.ts';
 
 export interface Exposure {
-  /** The cluster, plus what its components and its certificate need for outside clients. */
+  /** The cluster, with the external addresses added to the spec for its components and certificate. */
   readonly cluster: RocketMQCluster;
   /** The ports of pods that the Services lead to. */
   readonly podPorts: readonly number[];

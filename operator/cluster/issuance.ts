@@ -28,7 +28,7 @@ export async function readIssuance(
   if (live === undefined) return {};
   const refused = findCondition(live, 'Issuing', 'False');
   if (refused !== undefined) return failed(key.name, wordsOf(refused));
-  // cert-manager does not update a true `Issuing` condition when the spec changes.
+  // Do not use `findCondition`: cert-manager does not update a true `Issuing` when the spec changes.
   const issuing = live.status?.conditions?.find(is('Issuing', 'True'));
   const sinceMs = Date.parse(issuing?.lastTransitionTime ?? '');
   if (issuing !== undefined && context.clock.wallMs() - sinceMs > ISSUING_MS_MAX) {

@@ -40,7 +40,6 @@ const addOns = [
   { field: 'prometheusRule', resource: resources.prometheusRules, render: prometheusRule },
 ] as const;
 
-/** Pure. `served` lists the add-on kinds that are installed in this Kubernetes cluster. */
 function planMonitoring(
   cluster: RocketMQCluster,
   served: readonly Resource[],
@@ -64,7 +63,6 @@ function planMonitoring(
   return { wanted, unwanted, missing };
 }
 
-/** Applies the plan, and returns the condition. */
 export async function applyMonitoring(
   object: KubeObject,
   cluster: RocketMQCluster,
@@ -89,7 +87,6 @@ export async function applyMonitoring(
   }
 }
 
-/** The broker groups that only serve their history. */
 function historyGroups({ metadata }: KubeObject, { caches }: Context): string[] {
   return caches
     .of(resources.brokerSets)
@@ -124,7 +121,6 @@ function sentences(all: readonly { readonly message: string }[]): string {
   return all.map(({ message }) => message).join('\n');
 }
 
-/** The condition for a reconcile that did not check monitoring. */
 export const NOT_CHECKED: MonitoringCondition = monitoringCondition(
   'Unknown',
   'Unknown',

@@ -173,7 +173,6 @@ function planChildren(
 
 interface Step {
   readonly apply?: ClusterAction & { readonly kind: 'Apply' };
-  /** Whether the component still has to be created or upgraded. */
   readonly isWaiting: boolean;
   /** Whether the component is up to date and ready, so that the next one may begin. */
   readonly isSettled: boolean;
@@ -214,7 +213,6 @@ function isSameRelease(one: Release, other: Release): boolean {
   return one.version === other.version && one.image === other.image;
 }
 
-/** Returns `child` with the version and image that it already runs. */
 function withRelease(child: Child, release: Release): Child {
   const { version: _version, image: _image, ...rest } = specOf(child);
   const kept = Object.entries(release).filter(([, value]) => value !== undefined);

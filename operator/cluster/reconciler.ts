@@ -54,7 +54,6 @@ const COMPONENTS = [
 interface Parts {
   readonly served: ServedKinds;
   readonly turns: TurnOptions;
-  /** The image repository to use if a manifest names no image. */
   readonly images: string;
 }
 
@@ -116,7 +115,6 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   ]);
 }
 
-/** Computes the site's status. Keeps the last status while the spec is invalid. */
 async function siteOf(
   object: LiveCluster,
   read: Read,
@@ -178,7 +176,6 @@ async function keepExtras(
 /** Approximate interval at which an idle cluster is reconciled. */
 const PERIOD_MS = 60_000;
 
-/** Interval at which a cluster is reconciled while it waits for its turn to be upgraded. */
 const WAITING_REQUEUE_MS = 5000;
 
 /** The version that the components may have now, and why a newer one has to wait. */
@@ -248,7 +245,6 @@ function nameOf({ kind, metadata }: LiveComponent): string {
   return `${kind}/${metadata.name}`;
 }
 
-/** Sorts in the order of creation. */
 function inOrder(left: LiveChild, right: LiveChild): number {
   const placeOf = (child: LiveChild): number =>
     COMPONENTS.findIndex(({ kind }) => kind === child.kind);

@@ -109,7 +109,7 @@ function hasOnlyCurrentPods(child: LiveChild): boolean {
   return !isPaused && (child.isSettled || child.phase === 'Suspended');
 }
 
-/** A component that uses its own Secrets takes no part in the steps between modes. */
+/** The component's TLS level. A component with its own Secret counts as `OPEN` in these steps. */
 function tlsLevelOf({ kind, security }: LiveChild, secretName: string): number {
   const { tls, brokerTls } = security;
   const [mode, name] =

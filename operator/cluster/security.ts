@@ -31,7 +31,6 @@ import { keepIssuers } from './sign-in.ts';
 import { readSharedPassword } from './site-secret.ts';
 
 export interface Security {
-  /** The cluster with the modes that its components should have now. */
   readonly cluster: RocketMQCluster;
   readonly problem: Stalled | undefined;
   /** Why the cluster's security does not match its spec yet. */
@@ -140,7 +139,6 @@ async function keepNetworkPolicy({
   return UNUSED;
 }
 
-/** Runs `keep`, and turns a permanent refusal by the API server into a problem for the status. */
 async function unlessRefused<Status>(keep: () => Promise<Kept<Status>>): Promise<Kept<Status>> {
   try {
     return await keep();

@@ -69,7 +69,7 @@ export async function keepIssuers(securing: Securing): Promise<Kept<never>> {
   return { isAvailable: true, problem, waiting: own.waiting, requeueAfterMs: KEYS_POLL_MS };
 }
 
-/** Also trusts the servers' CAs, because servers present client certificates to each other. */
+/** Writes the Secret with the clients' CAs and the servers' CAs, as servers are each other's clients. */
 export async function keepClientAuthorities(
   securing: Securing,
   ofServers = '',

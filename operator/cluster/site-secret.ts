@@ -1,4 +1,4 @@
-/** The Secret that two sites share. Its content reaches the cluster's own Secrets by a rotation. */
+/** Reads the Secret that two sites share. A rotation copies its content into the cluster's Secrets. */
 import type { KeyPair } from '../../runtime/mod.ts';
 import { findAuthority } from '../secrets/certificates.ts';
 import { passwordsIn } from '../secrets/passwords.ts';

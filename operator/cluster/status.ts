@@ -91,7 +91,6 @@ function dashboardOf({ dashboard, before }: StatusFacts): Pick<ClusterStatus, 'd
   return status === undefined ? {} : { dashboard: status };
 }
 
-/** Wanted components that do not exist. */
 function absentChildren({ manifest, version, children }: Observed): Child[] {
   if (manifest === undefined) return [];
   const there = new Set(children.map(shownChild));
@@ -120,7 +119,7 @@ function commonVersion(children: readonly LiveChild[]): string | undefined {
 
 /**
  * The cluster's version, ignoring components that specify their own version. If those counted, the
- * cluster would always look outdated. It would delay other clusters, and revert while it waits.
+ * cluster would always look outdated: it would delay other clusters, and be downgraded while it waits.
  */
 function reachedVersion(
   { manifest, version, children }: Observed,
@@ -151,7 +150,6 @@ function upgradeOf({ plan, observed, before }: StatusFacts): ClusterStatus['upgr
   return { ...(from === undefined ? {} : { from }), to, step };
 }
 
-/** The component that is being upgraded. */
 function upgradeStep(
   plan: ClusterPlan,
   { children }: Observed,
@@ -192,7 +190,7 @@ function servesClients(children: readonly LiveChild[]): boolean {
   return needed.some(({ kind }) => kind === 'BrokerSet') && needed.every(serves);
 }
 
-/** The phase of a cluster when all of its components exist and its plan has no actions. */
+/** The cluster's phase if all of its components exist, and none is upgraded, deleted or stalled. */
 function phaseOfChildren(children: StatusFacts['observed']['children'], before?: Phase): Phase {
   const unready = children.filter(({ isReady }) => !isReady);
   const busy = children.filter(({ isReady, work }) => isReady && work !== undefined);
@@ -274,7 +272,6 @@ function redundancyOf({ children }: Observed, { missing }: PhaseFacts): StatedCo
 
 const PAUSED = `nothing is changed while the annotation ${annotations.paused.name} is "true"`;
 
-/** Keeps the last condition if monitoring was not checked. */
 function monitoringOf({ monitoring, before }: StatusFacts): MonitoringCondition {
   if (monitoring !== undefined) return monitoring;
   for (const condition of before.conditions ?? []) {
@@ -388,7 +385,6 @@ function endpointsOf(children: readonly LiveChild[], { name, namespace }: Status
   ];
 }
 
-/** Keeps the last address if the Services were not checked. */
 function externalEndpoints({ exposure, before }: StatusFacts) {
   const last = before.endpoints?.find(({ name }) => name === EXTERNAL_ENDPOINT);
   const { address } = exposure ?? last ?? {};

@@ -116,7 +116,7 @@ function isDeleting({ metadata }: LiveCluster): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** Whether one operator manages both clusters. A cluster without an operator yet matches any other. */
+/** Whether one operator manages both clusters. True if `one` has no operator yet. */
 function hasSameOperator(one: LiveCluster, other: LiveCluster): boolean {
   const [first, second] = [one, other].map(
     ({ metadata }) => metadata.annotations?.[annotations.operator.name],
@@ -129,7 +129,7 @@ function isBehind(cluster: LiveCluster, version: string): boolean {
   return followsOperator(cluster) && status?.version !== undefined && status.version !== version;
 }
 
-/** Also true if the cluster has the version but is not ready, because the version may be the cause. */
+/** Whether the cluster is being upgraded, or is not ready with `version`, which may be the cause. */
 function isUpgrading({ status }: LiveCluster, version: string): boolean {
   if (status === undefined || isSuspended(status)) return false;
   return status.upgrade !== undefined || (status.version === version && !isReady(status));

@@ -9,7 +9,6 @@ import type { GroupSettings } from '../admin/mod.ts';
 
 type CanarySpec = ConsumerGroup['spec']['canary'];
 
-/** `present` is the group's current settings on the broker. */
 export function settingsOf(group: ConsumerGroup, present?: GroupSettings): GroupSettings {
   const { consume, retry, priorityFactor, lite, canary } = group.spec;
   const attributes = {
@@ -35,7 +34,7 @@ export function whyInvalid(canary: CanarySpec): string | undefined {
   return problem && `spec.canary.${problem}`;
 }
 
-/** Returns no changes if the broker ignores canaries, or if the rule is invalid and would end one. */
+/** The canary attributes to write. None if the broker ignores canaries, or if the rule is invalid. */
 function canaryChangesOf(canary: CanarySpec, present: GroupSettings | undefined) {
   if (present?.ignoresCanary || whyInvalid(canary) !== undefined) return {};
   if (canary !== undefined) return canaryAttributesOf(ruleOf(canary));
@@ -50,7 +49,7 @@ function liteAttributesOf(lite: NonNullable<ConsumerGroup['spec']['lite']>) {
   return {
     'lite.bind.topic': lite.topic,
     'lite.sub.model': lite.exclusive ? 'Exclusive' : 'Shared',
-    // Any value switches this attribute on.
+    // Any value, even `false`, switches this attribute on.
     'lite.sub.wildcard': lite.wildcard ? 'true' : undefined,
     'lite.sub.reset.offset.exclusive': String(lite.resetOnTakeover),
     'lite.sub.reset.offset.unsubscribe': String(lite.resetOnUnsubscribe),

@@ -9,7 +9,6 @@ import { peerId } from '../../manifest/mod.ts';
 import type { SetFacts } from '../workload/stateful-set-facts.ts';
 
 export interface QuorumFacts {
-  /** The number of controllers that the spec asks for. */
   readonly wanted: number;
   readonly set: Pick<SetFacts, 'replicas'> | undefined;
   readonly present: number;

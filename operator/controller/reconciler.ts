@@ -35,7 +35,6 @@ import { planQuorum, type QuorumPlan } from './quorum.ts';
 type LiveController = LiveServers<ControllerStatus>;
 
 interface ObservedController extends ObservedUnit {
-  /** What this controller says about the group of controllers. */
   readonly facts: ControllerFacts | undefined;
 }
 
@@ -43,7 +42,6 @@ type Observed = ObservedServers<Controller, ObservedController>;
 
 const component = 'controller';
 
-/** `images` is the image repository to use if a manifest names no image. */
 export function controllerReconciler(
   keys: KeyTable,
   images = 'gantry',
@@ -159,7 +157,6 @@ function leaderOf(servers: readonly ObservedController[]): ObservedController | 
   return servers.find(({ name }) => newest !== undefined && idOf(name) === newest.leader);
 }
 
-/** The id of a controller ends with the ordinal of its pod. */
 function idOf(pod: string): string {
   return peerId(pod.slice(pod.lastIndexOf('-') + 1));
 }
@@ -193,7 +190,6 @@ function statusOf(facts: ServersFacts<Observed>): ControllerStatus {
   };
 }
 
-/** Names the controllers that are still catching up. Until then, they are learners without a vote. */
 function joiningNote(members: ControllerStatus['members'] = []): string | undefined {
   const joining = members.filter(({ voter }) => voter === false).map(({ pod }) => pod);
   return joining.length === 0 ? undefined : `without a vote yet: ${joining.join(', ')}`;

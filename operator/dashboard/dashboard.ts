@@ -36,7 +36,6 @@ import { keepManagedList } from './managed.ts';
 import { whyNotReady } from './readiness.ts';
 
 export interface KeptDashboard {
-  /** Undefined if there is no dashboard. */
   readonly status: ClusterStatus['dashboard'];
   readonly requeueAfterMs: number;
 }
@@ -55,9 +54,7 @@ const HASH_COST = { N: 128, r: 8, p: 1 };
 const TOO_LARGE =
   'it is read-only, because the names of all Topic, ConsumerGroup and User objects do not fit into a ConfigMap';
 
-/**
- * In order of removal. The operator may not delete Secrets, so the Secret stays until the cluster goes.
- */
+/** In order of removal. The operator may not delete Secrets, so the Secret goes with the cluster. */
 const CACHED_KINDS = [
   resources.deployments,
   resources.services,

@@ -15,7 +15,6 @@ interface LiveDeployment extends KubeObject {
   };
 }
 
-/** Returns no reasons if the dashboard's only pod has the newest spec and is ready. */
 export async function whyNotReady(cluster: Metadata, context: Context): Promise<string[]> {
   const key = { namespace: cluster.namespace, name: dashboardNames(cluster).name };
   const { metadata, status = {} } =

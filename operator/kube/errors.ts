@@ -11,7 +11,6 @@ export interface KubeErrorFacts {
   readonly status: number;
   /** The reason from the API server: `NotFound`, `Conflict`, `Forbidden`, `Timeout`, … */
   readonly reason: string;
-  /** The delay that the API server asked for. */
   readonly retryAfterMs?: number | undefined;
   /** The message of the API server; absent if it did not answer. */
   readonly serverMessage?: string | undefined;
@@ -47,7 +46,6 @@ export class ForeignObjectError extends Error {
   }
 }
 
-/** There are no credentials for the API server, or they cannot be used. */
 export class CredentialsError extends Error {
   override readonly name = 'CredentialsError';
   readonly code: 'NotFound' | 'Unusable';

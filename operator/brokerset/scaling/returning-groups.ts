@@ -69,7 +69,7 @@ function findLeftovers(
 ): Found | undefined {
   if (contents === undefined || own === undefined || users === undefined) return undefined;
   const groups = [...own.groups].filter((group) => !others.some((it) => it.groups.has(group)));
-  // Retry and dead-letter topics exist on only some brokers. Treat them like their consumer group.
+  // Retry and dead-letter topics exist on only some brokers, so they count only if their group does.
   const ofGroups = new Set(groups.flatMap((group) => [`%RETRY%${group}`, `%DLQ%${group}`]));
   const topics = contents
     .filter(({ kind, topic }) => own.topics.has(topic) && (kind === 'user' || ofGroups.has(topic)))

@@ -15,7 +15,6 @@ import {
 
 export interface Blocker {
   readonly messages: number;
-  /** The text that is shown after the number of messages. */
   readonly what: string;
   readonly why: string;
 }
@@ -23,7 +22,9 @@ export interface Blocker {
 export interface EmptinessOptions {
   /** Whether to wait until dead letters and messages without subscribers expire, or to ignore them. */
   readonly unclaimed: 'Wait' | 'Ignore';
-  /** The names of the cluster and the broker group. Both system and user topics may have these names. */
+  /**
+   * The cluster's and the broker group's names. A system topic of such a name counts as a user topic.
+   */
   readonly namesakes: readonly string[];
   /** The other broker groups' inventories. A topic's readers there must also read the topic here. */
   readonly others?: readonly Inventory[];
@@ -90,7 +91,7 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
   ]);
   const own = [...readersOf(topic.queues)].filter((it) => !topic.deletedReaders?.includes(it));
   const readers = new Set([...own, ...elsewhere]);
-  // One member's pull marks nothing as read, because other members of a broadcasting group may lag.
+  // A group with offsets is judged by those, not by its pulls: other broadcasting members may lag.
   const lags = new Map(
     [...(topic.unpulled ?? [])].filter(([group, count]) => count > 0 && !readers.has(group)),
   );

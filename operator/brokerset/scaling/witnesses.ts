@@ -41,7 +41,7 @@ function isInUse(group: ObservedGroup): boolean {
   return isWanted ? hasObjects(group) || claims.length > 0 : was?.drain?.step !== 'Stopping';
 }
 
-/** Also checks claims and pods, because the status may have been lost. */
+/** Whether no broker of the group has ever run. Checks claims and pods, as the status may be lost. */
 export function hasNeverRun(group: ObservedGroup): boolean {
   const { brokers, claims } = group;
   const hasNoVolume = claims.every(({ phase, volume }) => phase === 'Pending' && !volume);

@@ -49,7 +49,7 @@ function findMove(
   return invalid('spec.tiering', message);
 }
 
-/** False if the bucket has never worked, so that the user can correct the bucket's settings. */
+/** Whether the group depends on its bucket. False if the bucket never worked, so it can be corrected. */
 function needsBucket({ tiering }: GroupStatus): boolean {
   const hasNeverWorked = tiering?.files === 0 && tiering.isFailing;
   return hasTieredObjects(tiering) && !hasNeverWorked && tiering?.folder !== undefined;

@@ -8,12 +8,12 @@ interface Removal {
   readonly skipsDrain: boolean;
 }
 
-/** Also true if tiering is on but has no files, because the first upload may come at any moment. */
+/** Whether the bucket may hold objects. If tiering is on, the first upload may come at any moment. */
 export function hasTieredObjects(tiering: GroupTiering | undefined): boolean {
   return tiering !== undefined && (tiering.state === 'On' || tiering.files > 0);
 }
 
-/** Returns undefined if the brokers should delete the objects. */
+/** Why the objects stay in the bucket; undefined if the brokers should delete them. */
 export function whyObjectsStay(
   { backup, site, storage, tiering }: BrokerSetSpec,
   { isDeleting, skipsDrain }: Removal,

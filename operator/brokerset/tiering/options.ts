@@ -40,7 +40,7 @@ function findId({ claims, file, peerSettings, settings, site }: ObservedGroup) {
   return [...ids, ...claims.map(({ tierId }) => tierId)].find(Boolean);
 }
 
-/** Joins the backup id and the time. The time tells the group from a removed group of the same name. */
+/** A tier id: the backup id and the time, which differs for a removed group of the same name. */
 function newId({ nowMs, uid }: Observed): string {
   return `${uid.slice(0, 8)}-${Math.floor(nowMs / 1000).toString(36)}`;
 }

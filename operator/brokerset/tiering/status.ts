@@ -10,7 +10,7 @@ import type { Observed, ObservedGroup } from '../observed.ts';
 const FIGURES_MS = 60_000;
 const FAILURE_CHARACTERS_MAX = 1024;
 
-/** Keeps the last status if no master answers. Only fields that plans need are updated at once. */
+/** The group's tiering status, or the last one if no master answers. Counters lag up to `FIGURES_MS`. */
 export function tieringOf(group: ObservedGroup, nowMs: number): GroupTiering | undefined {
   const { facts, settings, was: { tiering: was } = {} } = group;
   if (facts === undefined || settings === undefined) return was;

@@ -17,7 +17,6 @@ export interface Call {
   readonly path: string;
   readonly body?: object | undefined;
   readonly contentType?: string;
-  /** Whether the call is idempotent: repeating it changes nothing. */
   readonly isRepeatable: boolean;
   /** An urgent call is sent before all other calls. Used for the lease. */
   readonly isUrgent?: boolean;
@@ -73,12 +72,10 @@ export class ApiServer {
     }
   }
 
-  /** Resolves when the API server has capacity for another reconcile. */
   waitForCapacity(): Promise<void> {
     return this.#pressure.waitForCapacity();
   }
 
-  /** Runs a watch. Starting the watch counts against the rate limit. */
   async stream(request: ApiRequest, onLine: (line: string) => void): Promise<ApiResponse> {
     await this.#limiter.take(false, request.signal);
     request.signal?.throwIfAborted();

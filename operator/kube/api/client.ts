@@ -27,7 +27,6 @@ export interface ApplyOptions {
   readonly mustBeNew?: boolean;
 }
 
-/** The object that a status belongs to. */
 export interface StatusTarget extends Key {
   /**
    * If the object has another version, the write fails with status 409, e.g. on a retry after a lost
@@ -102,7 +101,6 @@ export type Written =
   /** The object is being deleted, or is gone. */
   | { readonly removedUid: string; readonly object?: KubeObject };
 
-/** Page size of lists. */
 const PAGE_OBJECTS = 500;
 
 const APPLY = 'application/apply-patch+yaml';
@@ -218,7 +216,7 @@ class BoundClient implements KubeClient {
       }),
       body: isExpecting ? { ...patch, metadata: expected } : patch,
       contentType: MERGE,
-      // Not repeatable: a second try would conflict with the version that the first has written.
+      // A patch with a version is not repeatable: a second try would conflict with the first.
       isRepeatable: resourceVersion === undefined,
     });
     this.#lastPatched = written;

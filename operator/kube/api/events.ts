@@ -29,7 +29,6 @@ export interface Events {
   record(object: KubeObject, facts: EventFacts): void;
 }
 
-/** The source of the events. */
 export interface Reporter {
   /** Always `REPORTING_CONTROLLER`. */
   readonly controller: string;
@@ -38,7 +37,6 @@ export interface Reporter {
 }
 
 interface Series {
-  /** The object that the event is about. */
   readonly object: KubeObject;
   facts: EventFacts;
   readonly name: string;
@@ -116,7 +114,6 @@ export class EventRecorder implements Events {
     this.#write(() => this.#create(series));
   }
 
-  /** Writes the remaining counts and events. */
   async close(): Promise<void> {
     this.#flush.cancel();
     this.#writeCounts();
@@ -206,7 +203,6 @@ export class EventRecorder implements Events {
   }
 }
 
-/** The fields that are updated when an event repeats. */
 function newest({ message }: EventFacts, count: number, nowMs: number): object {
   const lastTimestamp = timeText(nowMs);
   return { message: message.slice(0, MESSAGE_CHARACTERS_MAX), count, lastTimestamp };

@@ -17,7 +17,6 @@ export class ForbiddenReads {
     this.#clock = clock;
   }
 
-  /** Returns the last refusal for `resource`, if it is recent. */
   find(resource: Resource): KubeError | undefined {
     const kept = this.#kept.get(collectionPath(resource));
     if (kept === undefined) return undefined;

@@ -44,7 +44,6 @@ export class InstalledCrds {
     this.#report = report;
   }
 
-  /** The problems, one sentence for each kind. */
   get problems(): readonly string[] {
     return [...this.#older.values()];
   }

@@ -16,7 +16,6 @@ interface Status {
   readonly details?: { readonly retryAfterSeconds?: unknown };
 }
 
-/** Upper limit for the `Retry-After` of the server. */
 const RETRY_AFTER_MS_MAX = 60_000;
 
 export function isDone({ status }: ApiResponse): boolean {
@@ -25,7 +24,6 @@ export function isDone({ status }: ApiResponse): boolean {
 
 type Asked = Pick<ApiRequest, 'method' | 'path'>;
 
-/** The body of a response as a JSON object. */
 export function blockOf(request: Asked, { body }: ApiResponse): object {
   const value = parsed(request, body);
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
@@ -40,7 +38,6 @@ function parsed(request: Asked, body: string): unknown {
   }
 }
 
-/** Returns `block` if it is a Kubernetes object, and throws otherwise. */
 export function requireObject<T extends KubeObject>(request: Asked, block: object): T {
   if (!isKubeObject(block)) throw unreadable(request, 'is no object with a name and a version');
   // The API server has validated the rest of the object.
@@ -52,7 +49,6 @@ export interface Page<T> {
   readonly items: readonly T[];
 }
 
-/** Returns `block` if it is a list or a page of a list, and throws otherwise. */
 export function requirePage<T extends KubeObject>(request: Asked, block: object): Page<T> {
   const { metadata, items } = block as { readonly metadata?: unknown; readonly items?: unknown };
   const { resourceVersion } = (metadata ?? {}) as { readonly resourceVersion?: unknown };
@@ -82,7 +78,6 @@ export function errorOf(request: Asked, response: ApiResponse): KubeError {
   });
 }
 
-/** Whether the API server does not know one of our fields. */
 function isUndeclared({ path }: Asked, message: string): boolean {
   return (
     path.startsWith(`/apis/${OLDEST_API_VERSION}/`) && message.includes('not declared in schema')

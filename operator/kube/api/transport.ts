@@ -203,7 +203,6 @@ class Exchange {
     });
   }
 
-  /** Restarts the deadline. */
   #extend(): void {
     this.#deadline.cancel();
     const { timeoutMs } = this.#request;

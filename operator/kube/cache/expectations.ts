@@ -57,7 +57,6 @@ export class WriteExpectations implements Expectations {
     this.#written.set(writer, (this.#written.get(writer) ?? new Set()).add(id));
   }
 
-  /** Whether all writes of `writer` have reached the caches. */
   isSettled(writer: string): boolean {
     const ids = this.#written.get(writer);
     if (ids === undefined) return true;

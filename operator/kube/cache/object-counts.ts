@@ -13,7 +13,6 @@ export function countPhases(objects: readonly KubeObject[]): ReadonlyMap<string,
   return counts(objects.map((object) => statusOf(object).phase ?? 'None'));
 }
 
-/** Counts the objects whose condition `Stalled` is true, by its reason. */
 export function countStalled(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
   return counts(
     objects.flatMap((object) => {

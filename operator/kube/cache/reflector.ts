@@ -119,7 +119,6 @@ export class Reflector {
     }
   }
 
-  /** Requests a list if a list is due, and then runs one watch until the watch ends. */
   async #follow(signal: AbortSignal): Promise<void> {
     const { clock } = this.#parts;
     if (this.#isListNeeded || clock.monotonicMs() >= this.#relistMs) await this.#list(signal);
@@ -175,7 +174,6 @@ export class Reflector {
     throw failure('stale', `the list is of version ${version}, older than ${seen}, seen before`);
   }
 
-  /** Runs one watch, and returns its number of events. */
   async #watch(signal: AbortSignal): Promise<number> {
     const { clock, server } = this.#parts;
     const leftMs = Math.max(1_000, this.#relistMs - clock.monotonicMs());

@@ -92,7 +92,6 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     return this.#versions.get(scope);
   }
 
-  /** Replaces the objects of `scope` with `items`; objects that are not in `items` are deleted. */
   replace(scope: Scope, items: readonly T[], version: string): void {
     const listed = new Map(items.map((item) => [keyText(keyOf(item)), item]));
     this.#versions.set(scope, version);
@@ -137,7 +136,6 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
       return;
     }
     if (before.metadata.uid !== object.metadata.uid) {
-      // A new object with the same name: report the deletion of the old one first.
       this.#remove(key, before);
       this.#set(key, object);
       this.#notify({ kind: 'Added', object });
@@ -172,7 +170,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
   }
 }
 
-/** Finds objects by key. An object may have any number of keys. */
+/** Finds objects by an indexed value, such as an owner's UID. An object may have several values. */
 class Index<T extends KubeObject> {
   readonly #valuesOf: (object: T) => readonly string[];
   readonly #objects = new Map<string, Map<string, T>>();

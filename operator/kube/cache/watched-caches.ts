@@ -91,7 +91,6 @@ export class WatchedCaches implements Caches {
     );
   }
 
-  /** Resources that have not been listed yet. */
   get missing(): readonly string[] {
     return [...this.#stores].filter(([, { hasSynced }]) => !hasSynced).map(([id]) => id);
   }

@@ -18,7 +18,6 @@ export class ConnectionPool {
     this.#isPlain = server.startsWith('http:');
   }
 
-  /** Uses only the TLS settings in `options`. */
   agentFor(options: object): Agent | HttpAgent {
     const tls = Object.fromEntries(
       Object.entries(options).filter(([name, value]) => {

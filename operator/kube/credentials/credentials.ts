@@ -17,7 +17,6 @@ export interface Identity {
   readonly namespace: string;
 }
 
-/** Where to look for credentials. */
 export interface CredentialSources {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly environment: Readonly<Record<string, string | undefined>>;

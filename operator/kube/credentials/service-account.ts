@@ -62,7 +62,6 @@ function serverOf(environment: CredentialSources['environment']): string {
   return `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/** Undefined while the files cannot be read. */
 function findMaterial(folder: string): Material | undefined {
   try {
     return readMaterial(folder);

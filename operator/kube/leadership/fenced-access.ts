@@ -6,7 +6,6 @@ import { CALLS, type ClusterAccess } from '../../admin/mod.ts';
 
 type Verb = keyof typeof CALLS;
 
-/** Wraps `access`. `requireLeading` runs before each change, and throws if leadership is lost. */
 export function fencedAccess(access: ClusterAccess, requireLeading: () => void): ClusterAccess {
   const verbs = Object.entries(CALLS).map(([verb, { isChange }]) => {
     const call = async (...asked: unknown[]): Promise<unknown> => {

@@ -46,7 +46,6 @@ interface Parts {
   readonly log: Log;
 }
 
-/** Whether the process leads; checked before every write. */
 export interface Leadership {
   readonly isLeading: boolean;
   /** Throws a `LeadershipLostError` if another process may have become the leader. */
@@ -160,7 +159,6 @@ export class LeaderElection implements Leadership {
     return 0;
   }
 
-  /** Reads the Lease again. Returns the retry delay that the server asks for. */
   async #readAgain(): Promise<number> {
     try {
       await this.#readLease();

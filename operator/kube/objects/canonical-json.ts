@@ -1,7 +1,6 @@
 /** JSON with sorted keys and no whitespace, so that equal objects have equal hashes. */
 import { createHash } from 'node:crypto';
 
-/** Like `JSON.stringify`, with sorted keys; undefined members are left out. */
 export function canonicalJson(value: unknown): string {
   return JSON.stringify(value, (_key, member: unknown) => {
     if (typeof member !== 'object' || member === null || Array.isArray(member)) return member;

@@ -11,7 +11,6 @@ export interface Condition<Type extends string = string, Reason extends string =
   readonly lastTransitionTime: string;
 }
 
-/** The generation that conditions describe, and the current time. */
 export interface Stamp {
   readonly generation: number;
   readonly nowMs: number;

@@ -37,7 +37,6 @@ export interface KubeObject {
   readonly data?: unknown;
 }
 
-/** Whether the unchecked `value` has the fields that every Kubernetes object has. */
 export function isKubeObject(value: unknown): value is KubeObject {
   const { metadata } = (value ?? {}) as { readonly metadata?: Partial<ObjectMeta> | null };
   return typeof metadata?.name === 'string' && typeof metadata.resourceVersion === 'string';
@@ -58,7 +57,6 @@ export interface Desired {
 }
 
 export interface Key {
-  /** Absent for cluster-wide objects. */
   readonly namespace?: string | undefined;
   readonly name: string;
 }

@@ -215,7 +215,6 @@ const byKind = new Map<string, Resource>(
   ]),
 );
 
-/** Finds the resource of an object in the table. An unknown kind is a bug. */
 export function resourceOf({
   apiVersion,
   kind,
@@ -225,7 +224,6 @@ export function resourceOf({
   return resource;
 }
 
-/** The path of all objects in `namespace`, or in all namespaces. */
 export function collectionPath({ apiVersion, plural }: Resource, namespace?: string): string {
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const place = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;

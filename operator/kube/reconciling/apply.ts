@@ -107,7 +107,6 @@ export async function sweep(
   return superfluous.length;
 }
 
-/** Completes `desired` with the owner's namespace, an owner reference and the hash annotation. */
 function childOf(owner: KubeObject, desired: Desired): Desired {
   const { namespace = owner.metadata.namespace, ...rest } = desired.metadata;
   const metadata = {

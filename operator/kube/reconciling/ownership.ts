@@ -83,7 +83,6 @@ export class Ownership {
     }
   }
 
-  /** Call this when an object is gone. */
   forget(resource: Resource, key: Key): void {
     this.#owners.delete(nameOf(resource, key));
   }

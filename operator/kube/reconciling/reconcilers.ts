@@ -128,7 +128,6 @@ export class Reconcilers {
     return refusal === undefined ? [] : [`it cannot take its lease: ${refusal}`];
   }
 
-  /** Waits for running reconciles, then releases the lease. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;

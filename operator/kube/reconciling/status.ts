@@ -8,7 +8,6 @@ import { type KubeObject, keyOf, keyText } from '../objects/object.ts';
 import type { Resource } from '../objects/resources.ts';
 import type { Context } from './reconciler.ts';
 
-/** Maximum number of attempts to write a status. Each attempt uses the newest resource version. */
 const TRIES_MAX = 4;
 
 /**

@@ -52,7 +52,7 @@ function withoutStatus({ metadata }: KubeObject): object {
   return { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp };
 }
 
-/** Checks all owner references, because a pod may belong to both a StatefulSet and one of our kinds. */
+/** Finds owners among all references, as a pod may belong to a StatefulSet and to one of our kinds. */
 function ownersOf({ metadata }: KubeObject, owner: Resource): Key[] {
   const { namespace, ownerReferences = [] } = metadata;
   return ownerReferences

@@ -29,7 +29,6 @@ import { Workqueue } from '../scheduling/workqueue.ts';
 import type { Ownership } from './ownership.ts';
 import type { Context, Reconciler } from './reconciler.ts';
 
-/** What the reconcilers of all kinds share. */
 export interface Shared {
   readonly clock: Clock;
   readonly random: Random;
@@ -59,7 +58,6 @@ const PERIOD_JITTER = 0.2;
 const BEHIND_MS = 100;
 /** Delay before another operator's object is checked again, in case that operator has gone. */
 const OTHER_OPERATOR_MS = 10_000;
-/** After this many failures in a row, the object gets an event. */
 const FAILURES_BEFORE_EVENT = 5;
 
 type Result = 'success' | 'behind' | 'error' | 'stopped' | 'other-operator';
@@ -75,7 +73,6 @@ export class KindWorkers {
     this.queue = this.#makeQueue();
   }
 
-  /** Resolves when the queue is shut down and all workers have finished. */
   async run(concurrency: number): Promise<void> {
     await Promise.all(Array.from({ length: concurrency }, () => this.#work()));
   }

@@ -8,7 +8,6 @@
  */
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 
-/** No new work starts while this many calls are in flight. */
 const IN_FLIGHT_MAX = 8;
 const HANGS_MS = 2_000;
 /** Newly started work counts as a call in flight for this long, because it is about to make a call. */

@@ -32,7 +32,6 @@ export class DelayQueue {
     const known = this.#due.get(item);
     if (known !== undefined && known <= atMs) return;
     this.#due.set(item, atMs);
-    // Outdated entries are dropped when they outnumber the valid ones.
     if (this.#heap.length > 2 * this.#due.size + 64) this.#rebuild();
     else this.#push({ item, atMs });
     this.#arm();

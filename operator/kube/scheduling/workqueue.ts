@@ -30,7 +30,6 @@ export class Workqueue {
   readonly #lines = new FairQueue();
   readonly #delayed: DelayQueue;
   readonly #addedMs = new Map<string, number>();
-  /** Items in progress, with their start times. */
   readonly #working = new Map<string, number>();
   /** Items that were added again while in progress. */
   readonly #again = new Map<string, Priority>();
@@ -57,7 +56,6 @@ export class Workqueue {
     return this.#lines.size;
   }
 
-  /** How long each item in progress has taken so far. */
   get workingMs(): readonly number[] {
     const nowMs = this.#clock.monotonicMs();
     return Array.from(this.#working.values(), (sinceMs) => nowMs - sinceMs);
@@ -77,7 +75,6 @@ export class Workqueue {
     this.#takers.shift()?.();
   }
 
-  /** If the item is already due later, the earlier of the two times counts. */
   addAfter(item: string, delayMs: number): void {
     if (this.#isShut) return;
     if (delayMs <= 0) this.add(item, priorities.periodic);

@@ -22,7 +22,6 @@ export function clusterAlerts(selector: string, closed?: string): AlertRule[] {
   ];
 }
 
-/** The alerts about whether the cluster serves its clients. */
 const serviceAlerts = (selector: string, onlyOpen: string): AlertRule[] => [
   {
     alert: 'GantryBrokerDown',
@@ -240,9 +239,9 @@ const trafficAlerts = (selector: string): AlertRule[] => [
 ];
 
 /**
- * Avoids `increase`, which would miss the first dead letters because they create the series. Each
- * broker is compared with its own earlier value: in a sum, a lost master's count would hide the next
- * master's count. The earlier value is the last known one, in case the broker did not answer then.
+ * The query for new dead letters. `increase` would miss the first ones, because they create the series.
+ * Each broker is compared with its own earlier value: in a sum, a lost master's count would hide the
+ * next master's count. The last known value is used if the broker did not answer earlier.
  */
 function newDeadLetters(selector: string): string {
   const series = `rocketmq_send_to_dlq_messages_total{${selector}}`;

@@ -28,7 +28,6 @@ export interface Panel {
   /** The width in columns; a row has 24. */
   readonly columns: 3 | 4 | 6 | 8 | 12 | 24;
   readonly queries: readonly Query[];
-  /** What the panel shows, when the title is not enough. */
   readonly description?: string;
 }
 
@@ -53,7 +52,6 @@ const heights = { lines: 8, number: 4 } as const;
 const GRID_COLUMNS = 24;
 const datasource = { type: 'prometheus', uid: '${datasource}' } as const;
 
-/** Returns the dashboard in the format that Grafana imports. */
 export function formatDashboard(dashboard: Dashboard): object {
   const { uid, title, description, variables } = dashboard;
   return {
@@ -95,7 +93,6 @@ function formatVariable({ name, label, query }: Variable): object {
   };
 }
 
-/** Places the panels from left to right. A panel that does not fit starts a new line. */
 function placed({ rows }: Dashboard): object[] {
   const panels: object[] = [];
   let y = 0;

@@ -10,7 +10,6 @@ export function incoming(selector: string): string {
   return `${sent} or rate(rocketmq_commit_messages_total{${selector}}[5m])`;
 }
 
-/** `selector` selects the series of a cluster, and comes from `seriesOf`. */
 export function recordingRules(selector: string): RecordingRule[] {
   const users = `{${selector}, is_system="false"}`;
   const lag = (metric: string): string =>

@@ -6,7 +6,6 @@
 import type { Dashboard, Panel } from './dashboard.ts';
 import type { AlertRule, RecordingRule } from './rule.ts';
 
-/** What the spec of a cluster says about some of its broker groups. */
 export interface WantedGroups {
   /** A regular expression for the names of the groups. */
   readonly names: string;

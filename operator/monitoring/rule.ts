@@ -11,11 +11,9 @@ export interface AlertRule {
   /** Critical: somebody must act now. Warning: somebody must act today. */
   readonly severity: 'critical' | 'warning';
   readonly expr: string;
-  /** How long the condition must hold, as a duration of Prometheus. */
   readonly for: string;
   /** What is wrong, in one line; `{{ $labels.pod }}` and the like are filled in. */
   readonly summary: string;
-  /** What the alert means. */
   readonly description: string;
   /** What to do, for the page that the alert links to. May use Markdown. */
   readonly action: string;
@@ -29,7 +27,6 @@ export interface RuleGroup {
   readonly rules: readonly (RecordingRule | AlertRule)[];
 }
 
-/** Converts the group to the format of a Prometheus rule file. */
 export function formatGroup({ name, rules }: RuleGroup): object {
   return { name, rules: rules.map((rule) => ('alert' in rule ? formatAlert(rule) : rule)) };
 }

@@ -10,7 +10,6 @@ export const TARGET_LABELS = {
   gantry_cluster: labels.cluster.name,
 } as const;
 
-/** Returns `TARGET_LABELS` as the relabelings of a PodMonitor. */
 export function relabelings(): object[] {
   return Object.entries(TARGET_LABELS).map(([target, label]) => ({
     sourceLabels: [`__meta_kubernetes_pod_label_${label.replaceAll(/[^\w]/g, '_')}`],

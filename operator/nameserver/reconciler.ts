@@ -30,7 +30,6 @@ type LiveNameServer = LiveServers<NameServerStatus>;
 
 const component = 'nameserver';
 
-/** `images` is the image repository to use if a manifest names no image. */
 export function nameServerReconciler(
   keys: KeyTable,
   images = 'gantry',
@@ -120,7 +119,7 @@ function propertiesOf({ spec }: NameServer): Record<string, string> {
   return { ...(isWaiting && WAIT_FOR_BROKERS), ...nameServerProperties(spec) };
 }
 
-/** Only a single name server is a risk. Otherwise clients use another while a pod is replaced. */
+/** Whether clients wait while a pod is replaced. They do only if there is no other name server. */
 function isRisky({ manifest }: ObservedServers<NameServer>): boolean {
   return manifest.spec.replicas === 1;
 }

@@ -26,7 +26,6 @@ import { type LiveProxy, observe } from './observe.ts';
 import { planProxy } from './plan.ts';
 import { isUpToDate, proxyStatus } from './status.ts';
 
-/** `images` is the image repository to use if a manifest names no image. */
 export function proxyReconciler(keys: KeyTable, images = 'gantry'): Reconciler<LiveProxy> {
   const served = new ServedKinds();
   return {

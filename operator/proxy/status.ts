@@ -159,7 +159,6 @@ function readyCount({ pods }: Observed): number {
   return pods.filter(({ isReady }) => isReady).length;
 }
 
-/** What Kubernetes says about the Deployment. */
 function rolloutOf({ deployment }: Observed) {
   const {
     observedGeneration = 0,

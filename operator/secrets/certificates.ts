@@ -20,7 +20,6 @@ export interface IssuerFacts {
   readonly names: readonly string[];
   /** The value of the annotation that asks for a new CA. */
   readonly request: string | undefined;
-  /** A CA to use instead of a generated CA. */
   readonly given?: KeyPair | undefined;
   readonly nowMs: number;
 }
@@ -115,7 +114,7 @@ export function nextMounted(
   return mounted(offer, [...new Set([...offered, ...trusted])], retiring);
 }
 
-/** Keeps old CAs trusted for one rotation step after their last use. Returns undefined after that. */
+/** The `Retiring` step, which keeps old CAs trusted after their last use; undefined once it is over. */
 function retirement(
   { data, rotation }: SecretContent,
   offered: readonly string[],

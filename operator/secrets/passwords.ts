@@ -25,7 +25,6 @@ export function passwordsIn(secret: SecretContent | undefined): Passwords | unde
   return password === '' ? undefined : { password, otherPassword };
 }
 
-/** The next content of a Secret with a generated password. */
 export function nextPasswords(
   present: SecretContent | undefined,
   facts: PasswordFacts,

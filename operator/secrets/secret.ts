@@ -126,7 +126,7 @@ function annotationsOf({ rotation, replacedFor }: SecretContent): Record<string,
   };
 }
 
-/** Ignores keys that are not in `wanted`. So to clear one of our keys, write it as empty. */
+/** Whether `present` has all of `wanted`. Other keys are ignored, so clear a key by writing it empty. */
 function isSame(present: SecretContent, wanted: SecretContent): boolean {
   return (
     JSON.stringify(annotationsOf(present)) === JSON.stringify(annotationsOf(wanted)) &&

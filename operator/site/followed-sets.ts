@@ -44,7 +44,7 @@ export function withFollowedSets(
     }
   }
   if (site === undefined) return { ...cluster, spec: { ...spec, brokerSets: all } };
-  // Keep the original `primary`. Changing the sets would also replace pods that wait for an upgrade.
+  // Keep the `primary` that the sets began with. A change would replace pods that wait for an upgrade.
   const began = sets.find((set) => set.spec.site !== undefined)?.spec.site;
   const first = began && (began.startAsStandby ? site.other.name : site.name);
   return {

@@ -106,7 +106,10 @@ export function reportSite(
   }
 }
 
-/** Signs in with the name servers' `tls` and `auth`. They exist first, and all servers use the same. */
+/**
+ * Signs in with the name servers' `tls` and `auth`: all servers share these, and name servers exist
+ * first.
+ */
 function signedInAsServers({ metadata }: RocketMQCluster, context: Context): Promise<Context> {
   const live = context.caches.of(resources.nameServers).find(metadata);
   const read = live && readObject('NameServer', live);
@@ -194,7 +197,7 @@ async function changeRole(
   return true;
 }
 
-/** Asks each new group directly, because the other site's list of groups may be outdated. */
+/** Finds the groups that only the primary has. Asks each one, as the primary's list may be outdated. */
 async function findNewGroups(
   { groups, status }: Seen,
   { spec: { other }, context, brokers }: Keeping,

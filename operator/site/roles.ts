@@ -19,7 +19,6 @@ export function findSiteRole(
   return (['Waiting', 'Primary'] as const).find((role) => roles.includes(role));
 }
 
-/** Splits a group's name into prefix and index; undefined if no broker set could have that name. */
 export function splitGroupName(name: string): { prefix: string; index: number } | undefined {
   const [, prefix, index] =
     /^([a-z0-9](?:[-a-z0-9]{0,38}[a-z0-9])?)-(0|[1-9]\d*)$/.exec(name) ?? [];

@@ -64,7 +64,7 @@ export function siteStatusOf(facts: SiteFacts): SiteStatus {
   };
 }
 
-/** Also true at a primary that has a standby group, as when a group returned at the other site. */
+/** Whether to switch over. A primary also does if it has a standby group, such as a returned group. */
 export function isSwitchoverDue(spec: SiteSpec, status: SiteStatus): boolean {
   const isWanted = status.role === 'Primary' || isRequested(spec, status);
   return isWanted && (status.groups ?? []).some(({ role }) => role === 'Standby');

@@ -36,7 +36,7 @@ export async function keepOtherUsers({ spec }: Tenant, facts: Facts): Promise<Ot
   return { names: isComplete ? [...names].sort() : undefined, refusals };
 }
 
-/** Lists administrators first, because they could enable the other users again. */
+/** The tenant's enabled, unmanaged users. Administrators come first, as they could enable the others. */
 async function findEnabled(facts: Facts, address: string): Promise<string[] | undefined> {
   const { access, caches, signal } = facts.context;
   const users = await access.users(address, signal);
@@ -47,7 +47,7 @@ async function findEnabled(facts: Facts, address: string): Promise<string[] | un
     .flatMap(({ username = '' }) => (managed.has(username) ? [] : username));
 }
 
-/** Takes the names from the status of the Users, because a team can write any name into a spec. */
+/** The user names that Users manage, from their status, because a team can write any name in a spec. */
 function managedNames({ cluster, name }: Facts, caches: Caches): Set<string | undefined> {
   const tenants = tenantsOf(caches, { namespace: cluster.namespace, name: cluster.clusterName });
   // Fall back to the namespace's tenant: a new User records its tenant only after creating its user.
@@ -65,7 +65,6 @@ function managedNames({ cluster, name }: Facts, caches: Caches): Set<string | un
   return new Set(objects.map(({ status }) => status?.userName));
 }
 
-/** Disables a user. Returns the broker's refusal, if any. */
 async function disable(facts: Facts, address: string, name: string): Promise<string[]> {
   const { access, events, signal } = facts.context;
   signal.throwIfAborted();

@@ -5,7 +5,7 @@ import type { Found } from '../admin/mod.ts';
 
 export type TenantSettings = Pick<TenantInfo, 'limits' | 'prefixes' | 'weight'>;
 
-/** Sets a limit to 0, which removes it, if the broker has the limit and the spec does not. */
+/** The wanted settings. A limit that only the broker has is set to 0, which removes the limit. */
 export function settingsOf(tenant: Tenant, found: Found<TenantSettings>): TenantSettings {
   const present = typeof found === 'object' ? [...found.limits.keys()] : [];
   const limits = new Map([
@@ -15,7 +15,6 @@ export function settingsOf(tenant: Tenant, found: Found<TenantSettings>): Tenant
   return { limits, prefixes: tenantPrefixes(tenant), weight: tenant.spec.weight };
 }
 
-/** Describes each difference for a person: `limits.topics is 10, wanted 20`. */
 export function differences(wanted: TenantSettings, is: TenantSettings): string[] {
   const fields = [
     ['prefixes', wanted.prefixes.toSorted().join(), is.prefixes.toSorted().join()],

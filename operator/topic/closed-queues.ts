@@ -33,7 +33,6 @@ export type IsShown = ((group: string) => boolean) | undefined;
 interface Place {
   /** The broker group. */
   readonly broker: string;
-  /** The first queue to check. */
   readonly fromQueue: number;
   readonly isShown?: IsShown;
 }
@@ -106,7 +105,6 @@ export function closedSinceMs(since: string | undefined, nowMs: number): number 
   return Number.isNaN(sinceMs) ? nowMs : sinceMs;
 }
 
-/** Whether the queues have been closed for so long that every producer has noticed. */
 export function isSettled(sinceMs: number, nowMs: number): boolean {
   return nowMs - sinceMs >= SETTLE_MS;
 }

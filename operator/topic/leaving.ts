@@ -29,7 +29,6 @@ export type Leaving = NonNullable<TopicStatus['leaving']>[number];
 
 export const NOTHING_LEFT: LeavingPlan = { actions: [], status: [], released: [], removed: [] };
 
-/** The permission bits of a topic. */
 const READ = 4;
 export const WRITE = 2;
 
@@ -108,7 +107,6 @@ function waiting(
   return { left: { name: group, step, since, blockers: [`${group} ${why}`] } };
 }
 
-/** Reopens the topic, because the policy was changed to `Retain` during the removal. */
 function reopened(name: string, found: TopicSettings, { wanted, nowMs }: LeavingFacts): Step {
   const { perm } = wanted;
   if (found.perm === perm) return { end: 'released' };

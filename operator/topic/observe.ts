@@ -64,7 +64,6 @@ export function leavingPlaces(
   );
 }
 
-/** Names of the broker groups that got the topic, according to the status. */
 export function listedGroups({ status }: LiveTopic): readonly string[] {
   const { brokerStatus = [], leaving = [] } = status ?? {};
   return [...brokerStatus, ...leaving].map(({ name }) => name);

@@ -62,7 +62,6 @@ const IDEMPOTENT = 'message.idempotent';
 /** The values of the message type that mean normal messages. A missing attribute is one of them. */
 const ORDINARY: readonly (string | undefined)[] = [undefined, 'UNSPECIFIED', 'NORMAL'];
 
-/** Describes each difference for a person: `read queues are 4, wanted 8`. */
 export function differences(wanted: TopicSettings, is: TopicSettings): string[] {
   const numbers = [
     ['read queues', wanted.readQueues, is.readQueues],

@@ -25,7 +25,7 @@ const SHOWN_QUEUES_MAX = 1024;
 export interface ShrinkFacts {
   readonly wanted: TopicSettings;
   readonly brokers: readonly BrokerView<TopicSettings>[];
-  /** The contents of the broker groups with too many queues, by group. */
+  /** The topic's contents on each broker group, by group name. */
   readonly contents: ReadonlyMap<string, Found<TopicContents>>;
   readonly before: TopicStatus['shrink'];
   readonly nowMs: number;
@@ -39,7 +39,6 @@ export interface Shrink {
   readonly settingsFor: (broker: BrokerView<TopicSettings>) => TopicSettings;
 }
 
-/** Broker groups with more read queues than wanted. */
 export function shrinking(
   brokers: readonly BrokerView<TopicSettings>[],
   wanted: TopicSettings,

@@ -40,7 +40,6 @@ export function topicStatus(facts: TopicFacts, plan: TopicPlan, nowMs: number): 
   };
 }
 
-/** Broker groups that got the topic and are no longer in the cluster. */
 export function departedGroups({ object, seen }: TopicFacts): readonly string[] {
   const { groups } = seen.cluster;
   // If no broker group is known at all, the state of the cluster is unknown.

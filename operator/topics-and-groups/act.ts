@@ -20,7 +20,6 @@ export interface Acting<Settings> {
   readonly context: Context;
 }
 
-/** Returns the refusals of brokers, each described for a person. */
 export async function act<Settings>(
   acting: Acting<Settings>,
   actions: readonly EntityAction<Settings>[],

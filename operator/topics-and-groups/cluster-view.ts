@@ -33,7 +33,6 @@ import { tenantsOf, tenantsWith } from './tenancy.ts';
 export interface GroupPlace {
   /** The name of the group's broker set in the cluster. */
   readonly set: string;
-  /** The broker name of the group. */
   readonly group: string;
   /** `host:port` of the pod that accepts changes; undefined if no pod does. */
   readonly address: string | undefined;
@@ -177,7 +176,6 @@ function nameServersOf(caches: Caches, cluster: LiveCluster): string[] {
     .flatMap((pod) => addressOf(pod, NAME_SERVER_PORT) ?? []);
 }
 
-/** The pods in the namespace of `owner` whose `label` has the name of `owner` as its value. */
 export function podsWith(caches: Caches, label: string, owner: KubeObject): LivePod[] {
   const { name, namespace } = owner.metadata;
   return caches

@@ -39,7 +39,6 @@ export function nameForClients({ metadata, spec }: EntityObject): string {
   return spec.topicName ?? spec.groupName ?? spec.userName ?? spec.tenantName ?? metadata.name;
 }
 
-/** Whether both objects describe the same topic or group. */
 function isSame(one: EntityObject, other: EntityObject): boolean {
   return (
     nameForClients(one) === nameForClients(other) &&
@@ -95,7 +94,7 @@ function isOlder(left: EntityObject, right: EntityObject): boolean {
   return `${one.namespace}/${one.name}` < `${other.namespace}/${other.name}`;
 }
 
-/** Selects the objects that may use their names, so that others cannot block the rightful owner. */
+/** Selects the objects that may manage the name in their spec. Others must not block the real owner. */
 function managersOf(caches: Caches, key: Key): (object: EntityObject) => boolean {
   const cluster = caches.of<LiveCluster>(resources.rocketMQClusters).find(key);
   const allowed = cluster?.spec.allowedNamespaces ?? [];
@@ -167,7 +166,6 @@ export function followsOf(resource: Resource): Follow[] {
       resource,
       keysOf: (changed, caches) => {
         const { uid } = changed.metadata;
-        // The cast is safe, because the changed object belongs to the same resource.
         const double = changed as EntityObject;
         return keysWhere(caches, (one) => one.metadata.uid !== uid && isSame(one, double));
       },

@@ -36,7 +36,6 @@ export interface LiveEntity extends EntityObject {
 
 export interface CallTarget {
   readonly address: string;
-  /** The name that clients use. */
   readonly name: string;
   readonly signal: AbortSignal;
 }

@@ -8,7 +8,6 @@ import { findOlderDuplicate } from './duplicates.ts';
 import { annotationOf, type EntityKind, isClaimed, type LiveEntity } from './kind.ts';
 import { NO_SCOPE, observeScope, type Scope } from './scope.ts';
 
-/** The wanted state, or why the spec is invalid. */
 export type Wanted =
   | {
       readonly name: string;
@@ -18,7 +17,6 @@ export type Wanted =
       readonly deletionPolicy: 'Retain' | 'Delete';
       /** Broker groups outside the spec that still have the entity. A deletion covers them too. */
       readonly left?: (cluster: ClusterView) => readonly GroupPlace[];
-      /** The tenant that the spec names. */
       readonly tenant?: string | undefined;
       /** Why the spec asks for more than the object's namespace is allowed to access. */
       readonly whyOutside?: (scope: Scope) => Stall | undefined;
@@ -72,7 +70,7 @@ export async function observeEntity<Settings>(
   return { cluster, scope, observed };
 }
 
-/** Also true after a standby takes over, because the other site's object had managed the entity. */
+/** Whether an existing entity may be adopted. After a takeover it may, as the other site managed it. */
 function mayAdopt(object: LiveEntity): boolean {
   return (
     annotationOf(object, annotations.adopt.name) === 'true' || object.status?.wasStandby === true
@@ -144,7 +142,6 @@ export interface Observed<Settings> {
   readonly brokers: readonly BrokerView<Settings>[];
 }
 
-/** Broker groups that do not answer or have no address. */
 export function silentBrokers(brokers: readonly BrokerView<unknown>[]): string[] {
   return brokers
     .filter(({ address, found }) => address === undefined || found === undefined)

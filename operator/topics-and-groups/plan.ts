@@ -106,7 +106,6 @@ interface Compared<Settings> {
   readonly differences: readonly string[];
 }
 
-/** Lists how a broker differs from the spec. Empty if the broker did not answer. */
 function compare<Settings>(
   broker: BrokerView<Settings>,
   { settingsFor, differences }: DesiredSettings<Settings>,
@@ -178,7 +177,6 @@ function conflictText(others: readonly Compared<unknown>[]): string {
   );
 }
 
-/** A plan that does nothing until a person acts. */
 export function stalled<Settings>(reason: StalledReason, message: string): EntityPlan<Settings> {
   return {
     actions: [],

@@ -28,7 +28,6 @@ export interface Scope {
   readonly tenants: readonly KnownTenant[];
   /** The tenants of each broker group that has answered. */
   readonly answers: readonly TenantsOfGroup[];
-  /** True if no broker has answered. */
   readonly isUnknown?: boolean;
   /** Why the object has to wait for its tenant. */
   readonly awaited?: string;
@@ -50,7 +49,6 @@ export const NO_AUTH: Stall = {
 
 interface Asking {
   readonly namespace: string;
-  /** The tenant that the spec names. */
   readonly tenant?: string | undefined;
 }
 
@@ -155,7 +153,7 @@ function whyRefused(
   );
 }
 
-/** Waits until all broker groups have the tenant. A group without it would not confine its users. */
+/** Sets `own` once all broker groups have the tenant. A group without it would not confine its users. */
 function withOwn(scope: Scope, name: string, declared: DeclaredTenant | undefined): Scope {
   if (declared?.isValid === false) return { ...scope, awaited: whyUnknown(name) };
   if (scope.isUnknown) return scope;

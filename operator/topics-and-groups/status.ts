@@ -9,7 +9,6 @@ import { stalled } from './plan.ts';
 const REFUSED_MS = 30_000;
 const SHOWN_MAX = 3;
 
-/** Marks the object as `Stalled` if a broker has refused a change. */
 export function withRefusals<Settings>(
   plan: EntityPlan<Settings>,
   refusals: readonly string[],
@@ -45,7 +44,6 @@ export function withPending<Settings>(
   return { ...plan, phase: 'Updating', conditions, isSynced: false, requeueAfterMs: SOON_MS };
 }
 
-/** Joins the first few problems into one message, and counts the rest. */
 export function firstOf(problems: readonly string[]): string {
   const more = problems.length > SHOWN_MAX ? [`and ${problems.length - SHOWN_MAX} more`] : [];
   return [...problems.slice(0, SHOWN_MAX), ...more].join('; ');
@@ -73,7 +71,6 @@ export function entityStatus(
   };
 }
 
-/** The number of broker groups on which the entity matches the spec. */
 export function syncedBrokers(
   { brokers }: Observed<unknown>,
   { actions }: EntityPlan<unknown>,

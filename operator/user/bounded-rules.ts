@@ -22,7 +22,6 @@ interface Facts {
   readonly reached: ReturnType<typeof reachedBy>;
 }
 
-/** The decision about one action of one rule. */
 interface Verdict {
   readonly isKept: boolean;
   readonly problem?: string | undefined;

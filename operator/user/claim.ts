@@ -44,7 +44,6 @@ function canLoseRights({ cluster, isOnlyNarrowed, namespace }: Omit<Claim, 'tena
   return !isOnlyNarrowed || (namespace !== cluster.namespace && hasAuth(cluster));
 }
 
-/** The only tenant that lists the namespace now. */
 function findListing(claim: Omit<Claim, 'tenant'>): string | undefined {
   const { cluster, namespace, tenants } = claim;
   const [first, second] = namespace === cluster.namespace ? [] : tenantsWith(tenants, namespace);

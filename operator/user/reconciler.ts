@@ -152,7 +152,9 @@ async function sync(
   };
 }
 
-/** Keeps the tenant in the status until both the namespace and the user on all brokers have left it. */
+/**
+ * The status's `userName` and `tenant`. A tenant stays until the namespace and the user have left it.
+ */
 function claimOf(
   name: string,
   seen: Seen<WholeUser>,

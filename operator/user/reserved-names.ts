@@ -3,7 +3,6 @@ import type { Context, Stall } from '../kube/mod.ts';
 import { findSecret } from '../secrets/secret.ts';
 import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
 
-/** If `name` is reserved, returns the reason why no `User` can have it. */
 export async function findReservation(
   name: string,
   { namespace, security }: ClusterView,

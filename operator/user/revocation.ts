@@ -80,7 +80,6 @@ function findSuspension(claim: Claim): Result | undefined {
   return { said: { ...stalled('NamespaceNotAllowed', message), requeueAfterMs: RETRY_MS } };
 }
 
-/** Returns the refusals of brokers. */
 async function revoke(facts: Facts, context: Context): Promise<string[]> {
   const { kind, object, claim, observed } = facts;
   const brokers = await askBrokers(facts, context);
@@ -118,7 +117,7 @@ function specOf({ spec }: LiveEntity): Partial<Record<keyof User['spec'], unknow
   return spec;
 }
 
-/** A user of another tenant counts as absent. */
+/** Asks each broker group for the user. A user of another tenant counts as absent. */
 async function askBrokers(
   { kind, object, claim }: Facts,
   context: Context,
@@ -145,8 +144,8 @@ async function findScope(claim: Claim, context: Context): Promise<Scope | undefi
 }
 
 /**
- * The scope while a Tenant is refused, invalid or in conflict. As with `keepExistingRules`, its users'
- * applications keep working, but have no access to other tenants.
+ * The scope while a Tenant is refused, invalid or in conflict. As with `keepExistingRules`, the
+ * tenant's users keep their rules, but have no access to other tenants.
  */
 function whileWaiting(claim: Claim, { answers, isTrusted, tenants }: Scope): Scope {
   const listing = tenantsWith(claim.tenants, claim.namespace).map(({ name }) => name);
@@ -162,7 +161,7 @@ function whileWaiting(claim: Claim, { answers, isTrusted, tenants }: Scope): Sco
   };
 }
 
-/** Leaves a tenant's user unchanged, because the brokers already confine it to its tenant. */
+/** Removes the rights that `scope` does not allow. A tenant's user is skipped: brokers confine it. */
 function narrowed(user: WholeUser, scope: Scope | undefined): WholeUser {
   if (scope === undefined || user.tenant) return user;
   const policies = user.policies.flatMap((policy) => {
@@ -172,7 +171,7 @@ function narrowed(user: WholeUser, scope: Scope | undefined): WholeUser {
   return { ...user, policies };
 }
 
-/** Confirms with the API server, because the cache is also empty if Tenants may not be read. */
+/** Whether the tenant lost the namespace. Asks the API server: the cache is empty without permission. */
 async function isTakenBack(claim: Claim, { client }: Context): Promise<boolean> {
   if (namespaceState(claim) !== 'takenBack') return false;
   const { namespace, clusterName } = claim.cluster;

@@ -68,7 +68,6 @@ function quotaOf({ quota }: WholeUser): string {
   return limits.join(',') || 'not set';
 }
 
-/** The text of each rule, by its resource. */
 function rulesOf({ policies }: WholeUser): Map<string, string> {
   return new Map(
     policies.flatMap(({ policyType, entries }) =>

@@ -12,7 +12,6 @@ export interface AddOnCondition {
 
 const WORDS_LENGTH_MAX = 700;
 
-/** Returns only the conditions that describe the current generation of the spec. */
 export function currentConditions(
   { metadata: { generation } }: KubeObject,
   all: readonly AddOnCondition[] = [],
@@ -20,7 +19,6 @@ export function currentConditions(
   return all.filter(({ observedGeneration = generation }) => observedGeneration === generation);
 }
 
-/** The reason and message of the condition, in one line. */
 export function wordsOf({ reason, message }: AddOnCondition): string {
   const words = [reason, message].filter(Boolean).join(': ');
   return words.replaceAll(/\s+/g, ' ').trim().slice(0, WORDS_LENGTH_MAX);

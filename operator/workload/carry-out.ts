@@ -85,7 +85,6 @@ export function actionsOf<Action>({
   return disruptive === undefined ? quiet : [...quiet, disruptive];
 }
 
-/** Reports in the status that the object is ignored because its spec is invalid. */
 export async function reportInvalidSpec(
   object: WorkloadObject<WithConditions>,
   context: Context,

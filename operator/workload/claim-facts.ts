@@ -5,7 +5,6 @@
 import { annotations, findBytes, leftByArgoCd, type StorageSpec } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
 
-/** The fields of a PersistentVolumeClaim that the operator reads. */
 export interface LiveClaim extends KubeObject {
   readonly spec: {
     readonly storageClassName?: string;
@@ -32,7 +31,7 @@ export interface ClaimFacts {
   /** The value of the owner annotation; undefined for a claim that no pod of ours has used. */
   readonly owner: string | undefined;
   readonly drainedAt: string | undefined;
-  /** Absent if the claim is a copy of another claim, because the annotation then names another UID. */
+  /** The tier id from the annotation. Absent on a copied claim, whose annotation names another UID. */
   readonly tierId?: string;
   /** Whether the claim has the annotations that keep Argo CD from deleting it. */
   readonly isGuarded: boolean;
@@ -86,7 +85,6 @@ function tierIdOf(marks: Readonly<Record<string, string>>, uid: string): { tierI
   return tierId !== undefined && markedUid === uid ? { tierId } : {};
 }
 
-/** Whether the claim has to be replaced by a claim of another storage class. */
 export function isMoving({ storageClass }: ClaimFacts, storage: StorageSpec): boolean {
   return storage.migrate && (storage.storageClassName ?? storageClass) !== storageClass;
 }

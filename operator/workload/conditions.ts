@@ -26,7 +26,6 @@ interface DisruptiveStep {
   readonly message?: string;
 }
 
-/** The conditions that are specific to one kind of workload. */
 export interface OwnConditions {
   readonly ready: (isStalled: boolean) => StatedCondition;
   /** The step that is under way; called only when nothing is stalled. */
@@ -115,7 +114,6 @@ function beingDeleted(
   });
 }
 
-/** The `Ready` condition while some units do not serve. */
 export function notReadyCondition(
   down: readonly ObservedUnit[],
   { isStalled, why = down.map(whyNotServing) }: { isStalled: boolean; why?: readonly string[] },
@@ -213,7 +211,6 @@ function expanding({ volumes }: WorkloadFacts['plan']): StatedCondition<'Reconci
   return underWay('ExpandingVolumes', growing.map(({ message }) => message).join('; '));
 }
 
-/** Problems of claims that go away without help. */
 const TRANSIENT_PROBLEMS: readonly VolumeProblem['reason'][] = [
   'Expanding',
   'FileSystemResizePending',
@@ -238,7 +235,6 @@ export interface StallCauses {
   readonly stuck: Stall | undefined;
 }
 
-/** Builds the condition `Stalled` from the first cause. */
 export function stalledCondition({
   problems: [problem],
   refused,

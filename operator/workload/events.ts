@@ -112,7 +112,9 @@ function findRollChange(
   return isCurrent ? ['RollFinished', 'every pod is current'] : undefined;
 }
 
-/** Does not rely on `Reconciling`, which names only one step, and none during a pause or stall. */
+/**
+ * Whether pods are being replaced. `Reconciling` is not enough: it names one step, or none if paused.
+ */
 function isRolling(status: WorkloadStatus): boolean {
   const { gates = [], groupStatus = [] } = status;
   return (
@@ -149,7 +151,6 @@ export interface Report {
   readonly message: string;
 }
 
-/** Records an event. The vocabulary defines the event's type for each reason. */
 export function report(
   { events }: Pick<Context, 'events'>,
   object: KubeObject,

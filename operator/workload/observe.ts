@@ -72,7 +72,6 @@ interface ClaimOptions {
   readonly isNew?: boolean;
 }
 
-/** The claims of the pod `name`. */
 export async function claimsOf(
   { namespace, name }: { readonly namespace: string; readonly name: string },
   context: Context,
@@ -102,7 +101,6 @@ export interface LiveConfigMap extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** Parses the configuration file `file` in a ConfigMap. */
 export function propertiesIn(map: LiveConfigMap | undefined, file: string): Properties | undefined {
   const text = map?.data?.[file];
   return text === undefined ? undefined : parseRoleFile(text, file);

@@ -25,7 +25,6 @@ import { type KeptData, keptWithPods, lastCopies } from './volumes/last-copies.t
 import { planVolumes, type VolumeOwner, type VolumePlan } from './volumes/plan.ts';
 import { planReplacements, type ReplacementPlan } from './volumes/replacement.ts';
 
-/** The observed facts that every kind of workload is planned from. */
 export interface Workload {
   /**
    * Annotations of the object, with which people pause changes, skip gates and keep settings
@@ -43,7 +42,6 @@ export interface Workload {
   /** Whether serving pods are kept although their templates have changed. See `rendered-by.ts`. */
   readonly keepsPods?: boolean | undefined;
   readonly nowMs: number;
-  /** Whether the storage class lets volumes grow. */
   readonly isExpandable: boolean | undefined;
   /** Conditions of the last status. */
   readonly conditions: readonly Condition[];
@@ -78,7 +76,6 @@ export interface UnitPlan {
   readonly isUpToDate: boolean;
 }
 
-/** The fields that the plans of all kinds share. */
 export interface WorkloadPlan<Quiet = QuietUnitAction, Disruptive = DisruptiveUnitAction>
   extends UnitPlan {
   readonly quiet: readonly Quiet[];
@@ -104,7 +101,6 @@ function needsNoNewPod({ isWanted, pod, set }: ObservedUnit): boolean {
   return !isWanted || (pod?.isReady === true && pod.revision === set?.updateRevision);
 }
 
-/** Each StatefulSet with the claims of its pods. */
 function volumeOwners({ units }: Workload, { dataOwnerOf }: PlanRules): VolumeOwner[] {
   const ours = units.filter(({ foreign }) => foreign === undefined);
   return [...Map.groupBy(ours, ({ setName }) => setName)].flatMap(([name, some]) => {

@@ -124,7 +124,6 @@ export async function findEviction(
 export interface Evictions {
   readonly pod: string;
   readonly timesMs: readonly number[];
-  /** The message of the newest eviction. */
   readonly message: string | undefined;
 }
 

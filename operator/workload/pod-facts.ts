@@ -16,7 +16,6 @@ interface ContainerState {
   };
 }
 
-/** The fields of a Pod that the operator reads. */
 export interface LivePod extends KubeObject {
   readonly spec?: { readonly nodeName?: string };
   readonly status?: {
@@ -103,7 +102,6 @@ export function findCause({ isCutOff: isSilent, node, trouble }: PodFacts): stri
   return isSilent ? `its node ${node} does not answer` : trouble?.message;
 }
 
-/** The version that all pods run; undefined if they run several versions, or none. */
 export function commonVersion(pods: readonly PodFacts[]): string | undefined {
   const versions = new Set(pods.map(({ version }) => version));
   const [running] = versions;
@@ -128,8 +126,8 @@ function conditionOf({ conditions = [] }: PodStatus, type: string) {
 }
 
 /**
- * A kubelet gives a reason when a pod is not ready. When a node is silent, the node controller only
- * sets `Ready` to false, and the container statuses stay as the kubelet last wrote them.
+ * Whether the pod's node is silent. The node controller then sets `Ready` to false without a reason,
+ * and leaves the container statuses unchanged. A kubelet always gives a reason.
  */
 function isCutOff(status: PodStatus): boolean {
   const ready = conditionOf(status, 'Ready');
@@ -154,7 +152,6 @@ function placeTrouble(status: PodStatus): Trouble | undefined {
 /** The documented exit code of a broker whose store belongs to another broker. */
 export const WRONG_IDENTITY = 8;
 
-/** A container that exits after this many restarts is in a crash loop. */
 const RESTARTS_OF_A_LOOP = 3;
 
 function containerTrouble(container: ContainerStatus): Trouble | undefined {

@@ -4,7 +4,7 @@ import type { Context } from '../kube/mod.ts';
 
 const NO_IDS = { runAsUser: null, runAsGroup: null, fsGroup: null };
 
-/** Keeps the ids that the spec sets explicitly. */
+/** Removes our default ids if the platform assigns its own. Ids that the spec sets are kept. */
 export async function withPodUser<T extends { readonly spec: { readonly pod: PodOptions } }>(
   manifest: T,
   { platform, signal }: Context,

@@ -65,7 +65,6 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   readonly statusOf: (
     facts: Findings & { readonly observed: Observed; readonly plan: Plan },
   ) => Status;
-  /** Records events that only this kind has. */
   readonly reportMore?: (
     pass: ReconcilePass<Live, Manifest, Observed, Plan>,
     status: Status,
@@ -130,7 +129,6 @@ function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {
   return actionsOf<unknown>(plan).length > 0 || isRolling || volumes.recreate.size > 0;
 }
 
-/** Returns `manifest`, with an image from `repository` if the manifest names no image. */
 export function withImage<T extends { readonly spec: ImageSpec }>(
   manifest: T,
   repository: string,
@@ -145,7 +143,6 @@ const WORK_MS = 5000;
 /** Processes cannot be watched, so their state, such as a full disk, is polled at this interval. */
 const POLL_MS = 10_000;
 
-/** Chooses when to reconcile again. The delay is short while anything is in progress or missing. */
 export function outcomeOf({
   conditions = [],
 }: {

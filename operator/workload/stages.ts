@@ -15,13 +15,11 @@ import {
 import { report } from './events.ts';
 import { type ApiProblem, findApiProblem, makesPods } from './refusals.ts';
 
-/** Maximum number of one object's children that are applied in parallel. */
 const APPLIES_AT_ONCE = 4;
 
 export interface Stages {
   readonly context: Context;
   readonly object: KubeObject;
-  /** Each failed stage adds its error. */
   readonly failures: Error[];
 }
 
@@ -84,7 +82,6 @@ function isDone(outcome: Outcome | undefined): boolean {
   return outcome?.problem === undefined && outcome?.failure === undefined;
 }
 
-/** The fields of a StatefulSet or Deployment that say what its pods mount. */
 interface Mounting extends Desired {
   readonly spec?: {
     readonly template?: {
@@ -106,7 +103,6 @@ export function unsettledOf({ failures }: Stages, { changed }: Applied): string[
   return [...changed.map((name) => `${name} was just changed`), ...failed];
 }
 
-/** Returns the results of the actions that did not fail. */
 export async function actAll<Action extends { readonly kind: string }, Result>(
   { context, object, failures }: Stages,
   actions: readonly Action[],

@@ -2,7 +2,6 @@
 import type { ClaimTemplate } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
 
-/** The fields of a StatefulSet that the operator reads. */
 export interface LiveStatefulSet extends KubeObject {
   readonly spec: {
     readonly replicas?: number;

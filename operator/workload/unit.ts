@@ -34,7 +34,6 @@ export interface ObservedUnit {
   readonly volumeLoss?: VolumeLoss | undefined;
   /** Whether the unit's process answers and has the expected identity. */
   readonly answers: boolean | undefined;
-  /** The current settings of the unit's process. */
   readonly settings: Settings | undefined;
   readonly was: LastUnitStatus | undefined;
   /** The unit's role among the units with the same data; absent if no other unit can replace it. */
@@ -55,7 +54,6 @@ export interface Foreign {
   readonly message: string;
 }
 
-/** What the last status says about a unit. */
 export interface LastUnitStatus {
   readonly phase?: Phase;
   /** The operator's last deletion of the unit's pod. */
@@ -97,7 +95,6 @@ export function isNew({ was }: Pick<ObservedUnit, 'was'>): boolean {
   return was?.phase === undefined || was.phase === 'Pending' || was.phase === 'Creating';
 }
 
-/** Why the unit does not serve, for a person. */
 export function whyNotServing(unit: ObservedUnit): string {
   const { name, pod, foreign, claims, creationFailure } = unit;
   if (foreign !== undefined) return `${name}: ${foreign.message}`;

@@ -5,7 +5,6 @@
 import type { PodFacts } from '../pod-facts.ts';
 import type { DeletePod, Replaced } from './plan.ts';
 
-/** The last deletion, as noted in the status. */
 export interface Deletion {
   readonly pod?: string;
   readonly podUid?: string;

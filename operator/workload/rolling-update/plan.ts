@@ -41,7 +41,7 @@ export interface RollUnit {
   readonly held?: readonly HeldGate[] | undefined;
   /** How often the unit's pod was replaced without success, and when that last happened. */
   readonly replaced?: Replaced | undefined;
-  /** Whether the unit's process answers; undefined if there was no answer. */
+  /** Whether the unit's process answers; undefined counts as unknown. */
   readonly answers: boolean | undefined;
   readonly node: NodeState;
   readonly membership?: Membership | undefined;
@@ -90,7 +90,6 @@ export interface RollPlan {
   readonly gates: readonly HeldGate[];
   /** The gates that would block the step, but that a person has skipped. */
   readonly skipped: readonly Gate[];
-  /** Units whose pods have to be replaced. */
   readonly outdated: readonly string[];
   /** Units whose disruption budget allows no eviction now. */
   readonly busy: ReadonlySet<string>;
@@ -183,7 +182,6 @@ function heldByItself(unit: PresentUnit, nowMs: number): HeldGate[] {
   return [...kept, ...backOffGates(unit, nowMs), ...nodeGates(unit)];
 }
 
-/** A serving pod may be replaced only after the status has announced the interruption. */
 function mayInterrupt({ pod }: PresentUnit, { isAnnounced }: RollOptions): boolean {
   return !pod.isReady || isAnnounced;
 }
@@ -200,7 +198,6 @@ interface GateInputs extends RollOptions {
   readonly stuck: Stuck | undefined;
 }
 
-/** All gates that currently block the replacement of the pod of `next`. */
 function heldFor(
   next: PresentUnit,
   units: readonly RollUnit[],
@@ -298,7 +295,6 @@ function isSettled(
 
 const STUCK_REASONS = ['ImagePull', 'CrashLoop', 'Evicted', 'IdentityMismatch'] as const;
 
-/** An up-to-date pod that has not started in time, with the reason from Kubernetes. */
 function findStuck(
   units: readonly RollUnit[],
   { nowMs, progressDeadlineMs }: RollOptions,
@@ -307,7 +303,6 @@ function findStuck(
   return findStuckPod(starting, nowMs, progressDeadlineMs);
 }
 
-/** The first of the starting pods that has not become ready in time. */
 export function findStuckPod(
   starting: readonly PodFacts[],
   nowMs: number,
@@ -326,10 +321,7 @@ export function findStuckPod(
   return undefined;
 }
 
-/**
- * Whether an up-to-date pod is starting; unknown until Kubernetes has processed the newest
- * template.
- */
+/** Whether an up-to-date pod is starting. False until Kubernetes has processed the newest template. */
 function isComingUp(unit: RollUnit): boolean {
   const { pod, updateRevision } = unit;
   if (pod === undefined || pod.isReady || pod.isDeleting) return false;

@@ -59,7 +59,6 @@ export interface ServerRules<Answer> {
   readonly setName: string;
   /** Name of the file in the ConfigMap. */
   readonly file: string;
-  /** Asks the process in a running pod. */
   readonly ask: (pod: PodFacts & { readonly ip: string }) => Promise<Answer>;
   /** The answer to assume for a server that has no running pod. */
   readonly silent: Answer;
@@ -114,7 +113,6 @@ export async function observeServers<Manifest extends ServersManifest, Answer ex
   };
 }
 
-/** Wanted pods by ordinal, then other pods that still exist. */
 function serverNames(
   { metadata, spec }: ServersManifest,
   { component, setName }: Pick<ServerRules<never>, 'component' | 'setName'>,

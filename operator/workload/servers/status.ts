@@ -47,7 +47,6 @@ interface StatusRules {
   readonly joining?: string | undefined;
 }
 
-/** Computes the status fields that all kinds of servers share. */
 export function serversStatus(
   { observed, ...findings }: ServersFacts<ObservedServers<Manifest>>,
   rules: StatusRules,

@@ -11,7 +11,6 @@ import { type Context, type KubeObject, resources } from '../../kube/mod.ts';
 import { report } from '../events.ts';
 import type { MarkPod, SendSettings } from './live-settings.ts';
 
-/** A process whose settings can be changed and read. */
 export interface ConfigurableProcess {
   readonly update: (changes: Settings) => Promise<'done' | Refused | undefined>;
   readonly show: () => Promise<Settings | undefined>;

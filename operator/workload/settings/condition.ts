@@ -2,9 +2,7 @@
 import type { StatedCondition } from '../../../manifest/mod.ts';
 
 export interface SettingsFindings {
-  /** Keys that a process refuses. */
   readonly refused: readonly string[];
-  /** Units whose pods have to be replaced. */
   readonly outdated: readonly string[];
   /** Units whose process could not be asked. */
   readonly silent: readonly string[];

@@ -37,7 +37,6 @@ export interface AskedUnit {
   readonly pod: PodFacts;
   readonly address: string;
   readonly shown: Settings;
-  /** The value for the pod's role label. */
   readonly role: string | undefined;
 }
 
@@ -50,7 +49,6 @@ export interface SettingsPlan {
 export interface SettingsOptions {
   readonly keys: KeyTable;
   readonly unmanaged: ReadonlySet<string>;
-  /** Whether the process runs another version than the operator. */
   readonly isOtherVersion?: boolean;
 }
 
@@ -84,7 +82,6 @@ export function planUnitSettings(
   return { actions: [...updates, ...(isMarked ? [] : [mark])], hash };
 }
 
-/** The settings hash that a process has once it has all live settings of `properties`. */
 export function hashSettings(properties: Properties, options: SettingsOptions): string {
   return hashText(formatRoleFile(Object.fromEntries(managedSettings(properties, options))));
 }

@@ -4,7 +4,6 @@ import type { KeyTable, Properties } from '../../../manifest/mod.ts';
 export interface CheckedProperties {
   /** The settings that the role will start with. */
   readonly properties: Properties;
-  /** Refused keys, each with the reason. */
   readonly refused: ReadonlyMap<string, string>;
 }
 

@@ -24,7 +24,6 @@ interface Keeping {
 
 type UnitWithClaims = Pick<ObservedUnit, 'name' | 'pod' | 'claims' | 'membership'>;
 
-/** Why the pod of a unit must not stop, by the name of the unit. */
 export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string, string> {
   return new Map(
     units.flatMap((unit) => {

@@ -55,7 +55,6 @@ export interface VolumePlan {
   /** Sets whose pods must restart for their file systems to grow. */
   readonly restart: ReadonlySet<string>;
   readonly problems: readonly VolumeProblem[];
-  /** The size of the smallest claim. */
   readonly floorBytes: number | undefined;
 }
 

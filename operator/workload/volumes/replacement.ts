@@ -29,7 +29,6 @@ export interface UnitVolume {
 }
 
 export interface ReplacementPlan {
-  /** By unit name. */
   readonly units: ReadonlyMap<string, UnitVolume>;
   readonly stall: Stall | undefined;
 }
@@ -175,7 +174,8 @@ function hasCopy(unit: ObservedUnit, units: readonly ObservedUnit[]): boolean {
     .filter((other) => isServing(other) && !other.claims.some(({ isDeleting }) => isDeleting))
     .some(({ membership }) => {
       if (membership === undefined) return true;
-      // If this unit is the serving leader, it hands over before its pod is replaced.
+      // The other pod must be the leader, unless this unit leads: it then hands over before it is
+      // replaced.
       const hasLeader =
         membership.isLeader || (unit.membership?.isLeader === true && isServing(unit));
       return hasLeader && membership.isInSync === true;

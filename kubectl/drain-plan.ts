@@ -45,9 +45,7 @@ export function requireSet({ cluster, components }: LiveCluster, name: string): 
   return { set, index, groups, isWritten, leaving, histories };
 }
 
-/**
- * The groups that the set is losing. Omits retired groups: raising `groups` does not bring them back.
- */
+/** The groups that the set is losing. Omits retired groups, as raising `groups` cannot keep them. */
 function leavingGroups({ spec, status }: BrokerSetObject, groups: number): GroupStatus[] {
   const { retire = [] } = spec;
   const active = activeGroups({ groups, retire });

@@ -53,6 +53,7 @@ function replicationOf(config: BrokerConfig, replicas: number) {
   return { replicas, durability: waits ? 'Quorum' : 'Async' };
 }
 
+/** Copies the disk watermarks only if they are in rising order, which RocketMQ does not require. */
 function watermarksOf(config: BrokerConfig) {
   const cleanAt = config.diskMaxUsedSpaceRatio;
   const forceCleanAt = config.diskSpaceCleanForciblyRatio;

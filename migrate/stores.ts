@@ -48,9 +48,7 @@ export function surveyStore(
   }
 }
 
-/**
- * Adds the store's topics and consumer groups to the survey. Returns a problem for each damaged file.
- */
+/** Adds the store's topics and consumer groups to the survey. Returns a problem per damaged file. */
 function readTables(survey: Survey, disk: Disk, folder: string, config?: BrokerConfig): string[] {
   const tables = {
     'topics.json': (bytes: Buffer) => {

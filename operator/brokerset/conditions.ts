@@ -306,9 +306,7 @@ function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
   return `${name} has no master: ${why}`;
 }
 
-/**
- * Why the master refuses messages. Reasons other than a full disk appear only in the broker's output.
- */
+/** Why the master refuses messages. Only the broker's output shows reasons other than a full disk. */
 function whyUnwritable(
   { claims: [claim], facts }: ObservedGroup,
   { diskWatermarks: { rejectAt } }: BrokerSet['spec'],

@@ -135,9 +135,7 @@ interface Grouped {
   readonly status?: { readonly groupStatus?: readonly { readonly index: number }[] };
 }
 
-/**
- * The set's group prefix and number of used indexes, including leaving groups. `set` may lack defaults.
- */
+/** The group prefix and the number of used indexes, with leaving groups. `set` may lack defaults. */
 export function groupCountOf(name: string, set: object): readonly [string, number] {
   const { spec = {}, status = {} } = set as Grouped;
   const { groupPrefix = name, groups = 1, retire = [] } = spec;

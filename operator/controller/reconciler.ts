@@ -190,6 +190,7 @@ function statusOf(facts: ServersFacts<Observed>): ControllerStatus {
   };
 }
 
+/** Names the controllers that are still catching up, and so are learners without a vote. */
 function joiningNote(members: ControllerStatus['members'] = []): string | undefined {
   const joining = members.filter(({ voter }) => voter === false).map(({ pod }) => pod);
   return joining.length === 0 ? undefined : `without a vote yet: ${joining.join(', ')}`;

@@ -106,10 +106,7 @@ export function reportSite(
   }
 }
 
-/**
- * Signs in with the name servers' `tls` and `auth`: all servers share these, and name servers exist
- * first.
- */
+/** Signs in with the `tls` and `auth` that all servers share. Name servers have them first. */
 function signedInAsServers({ metadata }: RocketMQCluster, context: Context): Promise<Context> {
   const live = context.caches.of(resources.nameServers).find(metadata);
   const read = live && readObject('NameServer', live);

@@ -152,9 +152,7 @@ async function sync(
   };
 }
 
-/**
- * The status's `userName` and `tenant`. A tenant stays until the namespace and the user have left it.
- */
+/** The status's `userName` and `tenant`. The tenant stays until namespace and user have left it. */
 function claimOf(
   name: string,
   seen: Seen<WholeUser>,

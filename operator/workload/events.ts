@@ -112,9 +112,7 @@ function findRollChange(
   return isCurrent ? ['RollFinished', 'every pod is current'] : undefined;
 }
 
-/**
- * Whether pods are being replaced. `Reconciling` is not enough: it names one step, or none if paused.
- */
+/** Whether pods are being replaced. `Reconciling` names only one step, and none in a pause or stall. */
 function isRolling(status: WorkloadStatus): boolean {
   const { gates = [], groupStatus = [] } = status;
   return (

@@ -22,9 +22,7 @@ export interface Blocker {
 export interface EmptinessOptions {
   /** Whether to wait until dead letters and messages without subscribers expire, or to ignore them. */
   readonly unclaimed: 'Wait' | 'Ignore';
-  /**
-   * The cluster's and the broker group's names. A system topic of such a name counts as a user topic.
-   */
+  /** Names of the cluster and the broker group. System topics of these names count as user topics. */
   readonly namesakes: readonly string[];
   /** The other broker groups' inventories. A topic's readers there must also read the topic here. */
   readonly others?: readonly Inventory[];

@@ -1,10 +1,9 @@
 /**
  * A queue that is fair between groups. It orders items by priority; within a priority, groups take
- * turns, so that one cluster with a thousand topics does not block the others. Within a group,
- * first come, first served.
+ * turns, so that one cluster with a thousand topics does not block the others. Within a group, first
+ * come, first served.
  *
- * No item waits for ever: after a lower priority was skipped `SKIPS_MAX` times, it gets its
- * turn.
+ * After lower priorities were skipped `SKIPS_MAX` times, the lowest one with items gets a turn.
  */
 
 /** Lower numbers go first. */

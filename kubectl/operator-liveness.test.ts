@@ -37,6 +37,10 @@ test('without a renewal for more than 30 s, the status is old since the last one
   );
 });
 
+test('an old lease that cannot be read again does not count as renewed', async () => {
+  expect((await lifeOf(ago(600), 'no time')).liveness.state).toBe('Unknown');
+});
+
 test.each([3600, -3600])('a clock that differs by %i s is no reason to call it old', async (by) => {
   expect((await lifeOf(ago(by), ago(by - 2))).liveness.state).toBe('Runs');
   expect((await lifeOf(ago(by))).liveness.state).toBe('Gone');

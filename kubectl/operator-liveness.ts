@@ -60,6 +60,7 @@ export class OperatorLeases {
     // Wait for a renewal to be sure, because this machine's clock may differ from the operator's.
     await this.#clock.sleep(RENEWED_MS);
     const again = await this.#findRenewal(lease);
+    if (typeof again !== 'string') return { state: 'Unknown', lease, why: again.why };
     return again === renewed
       ? { state: 'Gone', lease, since: new Date(renewed).toISOString() }
       : { state: 'Runs', lease };

@@ -20,7 +20,6 @@ export {
 export type { Cache, Caches } from './cache/caches.ts';
 export type { Expectations } from './cache/expectations.ts';
 export { Reflector, type RestartCause } from './cache/reflector.ts';
-export { deepFreeze } from './cache/slim-object.ts';
 export { ALL, type Scope, Store } from './cache/store.ts';
 export { loadCredentials } from './credentials/discovery.ts';
 export { ForeignObjectError, isBug, KubeError } from './errors.ts';

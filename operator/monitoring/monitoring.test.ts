@@ -6,7 +6,7 @@ import { findMetrics } from '../../tools/tables.ts';
 import { dashboardOf } from './cluster-dashboard.ts';
 import { formatDashboard } from './dashboard.ts';
 import { dashboardMap, podMonitor, prometheusRule } from './objects.ts';
-import { selectorsIn } from './promql.ts';
+import { selectorsIn } from './fixtures/promql.ts';
 import { ALERTS_PAGE, formatGroup } from './rule.ts';
 import { clusterRules, dashboards as ofAllClusters, operatorRules } from './tables.ts';
 import { TARGET_LABELS } from './target-labels.ts';

@@ -17,7 +17,7 @@ export function pauseGates(isPaused: boolean): HeldGate[] {
 export function skippedGates(
   written: Readonly<Record<string, string>> | undefined,
 ): ReadonlySet<Gate> {
-  const names = (written?.[annotations.skipGates.name] ?? '').split(',').map((name) => name.trim());
+  const names = [...listedNames(written?.[annotations.skipGates.name])];
   return new Set(names.filter((name): name is Gate => Object.hasOwn(gates, name)));
 }
 

@@ -16,10 +16,3 @@ export function slimObject<T extends KubeObject>(object: T): T {
   delete metadata.annotations?.[LAST_APPLIED];
   return object;
 }
-
-/** Makes changes of a cached object throw. Only for tests, since it walks every object. */
-export function deepFreeze<T>(value: T): T {
-  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
-  for (const member of Object.values(value)) deepFreeze(member);
-  return Object.freeze(value);
-}

@@ -3,7 +3,7 @@
  * turns, so that one cluster with a thousand topics does not block the others. Within a group, first
  * come, first served.
  *
- * After lower priorities were skipped `SKIPS_MAX` times, the lowest one with items gets a turn.
+ * No item waits for ever: a priority that was skipped `SKIPS_MAX` times gets a turn.
  */
 
 /** Lower numbers go first. */
@@ -20,7 +20,6 @@ interface Place {
 export class FairQueue {
   readonly #queues = Object.values(priorities).map(() => new GroupQueue());
   readonly #places = new Map<string, Place>();
-  #skips = 0;
 
   get size(): number {
     return this.#places.size;
@@ -41,9 +40,9 @@ export class FairQueue {
 
   take(): string | undefined {
     const waiting = this.#queues.filter(({ size }) => size > 0);
-    const isLowestsTurn = this.#skips >= SKIPS_MAX;
-    const item = waiting.at(isLowestsTurn ? -1 : 0)?.take();
-    this.#skips = waiting.length > 1 && !isLowestsTurn ? this.#skips + 1 : 0;
+    const next = waiting.findLast(({ skips }) => skips >= SKIPS_MAX) ?? waiting[0];
+    for (const queue of waiting) queue.skips = queue === next ? 0 : queue.skips + 1;
+    const item = next?.take();
     if (item !== undefined) this.#places.delete(item);
     return item;
   }
@@ -57,6 +56,7 @@ export class FairQueue {
 class GroupQueue {
   readonly #groups = new Map<string, Set<string>>();
   size = 0;
+  skips = 0;
 
   add(item: string, group: string): void {
     const items = this.#groups.get(group);

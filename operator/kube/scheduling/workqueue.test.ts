@@ -155,17 +155,21 @@ test('clusters take turns, however much one of them has', () =>
     expect(await takeAll(queue)).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3', 'a4']);
   }));
 
-test('no item waits for ever behind more urgent ones', () => {
-  const lines = new FairQueue();
-  lines.add('period', '', priorities.periodic);
-  let taken = 0;
-  for (let item = ''; item !== 'period'; taken++) {
-    lines.add(`user${taken}`, '', priorities.urgent);
-    item = lines.take() ?? '';
-    expect(taken).toBeLessThan(20);
-  }
-  expect(taken).toBeGreaterThan(10);
-});
+test.each([priorities.child, priorities.periodic])(
+  'no item of priority %i waits for ever, while all other priorities are busy',
+  (own) => {
+    const queue = new FairQueue();
+    queue.add('waiting', '', own);
+    const others = Object.values(priorities).filter((priority) => priority !== own);
+    let taken = 0;
+    for (let item = ''; item !== 'waiting'; taken++) {
+      for (const priority of others) queue.add(`${priority}-${taken}`, '', priority);
+      item = queue.take() ?? '';
+      expect(taken).toBeLessThan(20);
+    }
+    expect(taken).toBeGreaterThan(10);
+  },
+);
 
 test('after shutdown it hands out no items, and reports when all workers are done', () =>
   simulated(1, async (runtime) => {

@@ -283,7 +283,7 @@ function heldBySilence(
   }
   const others = units.filter((unit) => unit !== next);
   if (others.length === 0 || others.some(({ answers }) => answers === true)) return [];
-  return [{ gate: othersGate, message: `none but ${next.name} answers the operator` }];
+  return [{ gate: othersGate, message: `the pods beside ${next.name} do not answer the operator` }];
 }
 
 function isSettled(

@@ -1,7 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import {
   ALL,
-  deepFreeze,
   type KubeObject,
   Reflector,
   type RestartCause,
@@ -212,3 +211,10 @@ test('stopped, it leaves no watch behind', async () => {
   await stop?.();
   expect(proxy.watches.paths.length).toBe(0);
 });
+
+/** Makes changes of a cached object throw. */
+function deepFreeze<T>(value: T): T {
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  for (const member of Object.values(value)) deepFreeze(member);
+  return Object.freeze(value);
+}

@@ -30,13 +30,12 @@ export interface Connection {
   readonly runtime: Runtime;
   readonly nameServers: readonly string[];
   /**
-   * Replaces the name servers' list of brokers, for a caller that knows more brokers. A broker that has
+   * If set, operations use this list of brokers instead of the name servers' list. A broker that has
    * left the routes is then reported as missing instead of being overlooked.
    */
   readonly knownBrokers?: () => ClusterInfo;
   /** Selects the topics and groups that may appear in hints and transaction lists. Default: all. */
   readonly isVisible?: (name: string) => boolean;
-  /** Finds brokers through the name servers. */
   readonly admin: Admin;
   /** Reads and changes one broker, given its address. */
   readonly direct: DirectAdmin;

@@ -35,7 +35,7 @@ export interface LoadResult {
   readonly delivery: Percentiles | null;
 }
 
-/** Size of the send time with which each message body begins. */
+/** Each message body begins with its send time, which takes this many bytes. */
 export const STAMP_BYTES = 8;
 const ROUTE_MS_MAX = 30_000;
 /** Reading ends when no message has come for this long. */
@@ -128,7 +128,7 @@ async function sendAll({
     }
   };
   const work = async (): Promise<void> => {
-    // Random bytes, so that compression does not hide their size.
+    // The body is random, so that compression cannot shrink it.
     const body = random.bytes(load.bodyBytes);
     while (started < load.count && errors.length < load.inFlight && !signal.aborted) {
       const dueMs = load.perSecond && startMs + (1000 * started) / load.perSecond;

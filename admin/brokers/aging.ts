@@ -13,7 +13,7 @@ interface Waiting {
   readonly hasOwnRetention: boolean;
 }
 
-/** Parses a broker's runtime info. Undefined if messages age without pauses, as in RocketMQ. */
+/** Parses a broker's runtime info. Undefined if the broker reports no pauses and no start time. */
 export function findAging(info: ReadonlyMap<string, string> | undefined): Aging | undefined {
   const pairs = (info?.get('retentionPauses') ?? '').matchAll(/(\d{1,15}):(\d{1,15})/g);
   const pauses = Array.from(pairs, ([, from, to]) => ({ fromMs: Number(from), toMs: Number(to) }));

@@ -56,7 +56,7 @@ export async function askMasters<T>(
 
 function failed(error: unknown): { readonly error: Error } {
   if (error instanceof NetworkError || error instanceof RemoteRefusal) return { error };
-  // An unreadable answer is not a bug, because any member of a consumer group may have written it.
+  // A `Failure` means an unreadable answer. That is not our bug: a consumer may have written it.
   if (error instanceof Failure) return { error };
   throw error;
 }

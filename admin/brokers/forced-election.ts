@@ -1,11 +1,11 @@
-/** An election forced by an operator, for a group that has lost every broker with all its messages. */
+/** Forces an election in a broker group that has lost every broker with a complete log. */
 import { type ElectionLoss, lossOfElection } from '../../client/mod.ts';
 import type { ForcedElection } from '../../protocol/bodies/mod.ts';
 import type { Connection } from '../connection.ts';
 
 export interface ForcedElectionRequest {
   readonly brokerName: string;
-  /** `host:port` of any controller. It is needed because a group without a master is in no route. */
+  /** `host:port` of any controller. Name servers do not list a broker group that has no master. */
   readonly controller: string;
   /** The id of the new master. The default is the live broker with the newest log. */
   readonly to?: number | undefined;

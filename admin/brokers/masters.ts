@@ -9,9 +9,7 @@ import { type BrokerProcess, type ClusterSelection, requireMasters } from './sel
 export interface Masters extends Connection {
   /** Sorted by name; at least one. */
   readonly all: readonly BrokerProcess[];
-  /** Calls `question` for all masters in parallel. */
   askAll<T>(question: (master: BrokerProcess) => Promise<T>): Promise<T[]>;
-  /** Throws if the broker is not among these masters. */
   addressOf(queue: { readonly brokerName: string }): string;
 }
 
@@ -22,7 +20,6 @@ export async function lookUpMasters(
   return withMasters(connection, await requireMasters(connection, { cluster }));
 }
 
-/** Like `lookUpMasters`, for masters that are already known, for example from a preview. */
 export function withMasters(connection: Connection, all: readonly BrokerProcess[]): Masters {
   return {
     ...connection,

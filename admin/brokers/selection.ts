@@ -65,7 +65,6 @@ export async function requireMasters(
   throw new AdminError('NoMaster', 'No master is there now');
 }
 
-/** Like `requireMasters`, but throws if the masters belong to several clusters. */
 export async function requireMastersOfOneCluster(
   connection: Connection,
   selection: BrokerSelection,

@@ -40,7 +40,6 @@ export async function readBrokerSettings(
   throw new AdminError('UnknownSetting', `No broker here has a setting ${unknown.join(', ')}`);
 }
 
-/** Changes the selected brokers one after another, and yields a result for each broker. */
 export async function* changeBrokerSettings(
   connection: Connection,
   settings: Readonly<Record<string, string>>,

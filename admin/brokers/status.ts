@@ -43,7 +43,6 @@ export async function listBrokers({ admin }: Connection): Promise<BrokerSummary[
   );
 }
 
-/** Like `listBrokers`, but adds the replication state. Throws if the selection matches no broker. */
 export async function describeBrokers(
   connection: Connection,
   selection: BrokerSelection = {},
@@ -81,7 +80,6 @@ function summaryOf(status: BrokerStatus): BrokerSummary {
   };
 }
 
-/** Extracts the figures from a broker's runtime info. */
 export function figuresOf(info: BrokerStatus['runtimeInfo']): BrokerFigures {
   const value = (key: string): number | null => numberOrNull(info?.get(key));
   const today = (direction: 'Put' | 'Get'): number | null => {
@@ -117,7 +115,7 @@ async function replicationOf(
   }
 }
 
-/** Returns the first rate in the list, which covers the last ten seconds. Longer periods follow. */
+/** `rates` lists averages over ever longer periods. The first covers the last ten seconds. */
 function currentRate(rates: string | undefined): number | null {
   return numberOrNull(rates?.trim().split(' ')[0]);
 }

@@ -24,7 +24,6 @@ export interface TierFacts {
   readonly failure: string | null;
 }
 
-/** Reads a broker's runtime info. Returns undefined if the broker does not use tiered storage. */
 export function findTierFacts(
   info: ReadonlyMap<string, string> | undefined,
 ): TierFacts | undefined {

@@ -11,7 +11,7 @@ import { requireGroup } from '../groups/configs.ts';
 import { originOf, resendIdOf } from '../messages/origin.ts';
 import { requireMessages } from '../messages/search.ts';
 
-/** The queues of the group's dead-letter topic. Throws if there are none and the group is unknown. */
+/** The non-empty queues of the group's dead-letter topic. */
 export async function readDeadLetterQueues(
   masters: Masters,
   group: string,
@@ -25,7 +25,6 @@ export async function readDeadLetterQueues(
   return queues;
 }
 
-/** Like `readDeadLetterQueues`, but throws if the group has no dead letters. */
 export async function requireDeadLetterQueues(
   masters: Masters,
   group: string,

@@ -38,7 +38,6 @@ export interface DeadLetterList {
   readonly total: number;
 }
 
-/** The groups that have dead letters, sorted by the number of dead letters, highest first. */
 export async function countDeadLetters(connection: Connection): Promise<DeadLetterCount[]> {
   const masters = await lookUpMasters(connection);
   const found = await masters.askAll(async ({ address }) => {
@@ -61,7 +60,6 @@ export async function countDeadLetters(connection: Connection): Promise<DeadLett
   return [...counts.values()].toSorted((left, right) => right.letters - left.letters);
 }
 
-/** Lists the newest `count` dead letters of a group. */
 export async function listDeadLetters(
   connection: Connection,
   group: string,
@@ -90,7 +88,6 @@ export async function listDeadLetters(
   return { letters, total: countMessages(queues) };
 }
 
-/** Finds the dead letters with this message id or offset id. Throws if there are none. */
 export async function requireDeadLetters(
   connection: Connection,
   group: string,

@@ -59,8 +59,8 @@ function noneIfForbidden(error: unknown): ReceivedMessage[] {
 }
 
 /**
- * Returns a reason to doubt the letter's origin, if there is one. A missing original is not a reason,
- * because an original expires before its dead letter.
+ * Returns a reason to doubt the letter's origin, or undefined. A missing original message is not a
+ * reason, because the original expires before its dead letter.
  */
 async function findDoubt(masters: Masters, letter: ReceivedMessage): Promise<string | undefined> {
   const { inspector } = masters;

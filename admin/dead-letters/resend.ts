@@ -34,7 +34,7 @@ import { offsetAt } from '../topics/queues.ts';
 import { isResent, requireByIds, requireDeadLetterQueues } from './dead-letter.ts';
 import { requireOriginal } from './original.ts';
 
-/** Message ids or offset ids, or a filter. An empty filter selects all dead letters of the group. */
+/** Selects dead letters by message id, offset id or filter. An empty filter selects all of them. */
 export type DeadLetterSelection = ({ readonly ids: readonly string[] } | DeadLetterFilter) & {
   /** Letters that name this topic as their origin are resent without proof that they came from it. */
   readonly trustedOrigin?: string | undefined;
@@ -51,7 +51,7 @@ export interface DeadLetterFilter {
 export interface ResendPreview {
   /** An upper bound. It includes letters of other topics and letters that were already resent. */
   readonly countMax: number;
-  /** The letters selected by id. Their bodies are left out, because a preview may be kept for long. */
+  /** The letters selected by id, without their bodies, because a preview may stay in memory long. */
   readonly letters: readonly ReceivedMessage[];
   /** The queue ranges selected by a filter. Their letters are read during the resend. */
   readonly ranges: readonly QueueRange[];
@@ -94,7 +94,6 @@ const DROPPED_PROPERTIES: ReadonlySet<string> = new Set([
   PROPERTY.FORWARD_QUEUE_ID,
 ]);
 
-/** Throws if an id is unknown, or if the group has no dead letters in the selected time. */
 export async function previewResend(
   connection: Connection,
   group: string,
@@ -137,7 +136,6 @@ export async function previewResend(
   return { countMax, letters: [], ranges, topic, topics, trustedOrigin, masters: masters.all };
 }
 
-/** Resends one letter after another and yields each result. `signal` stops it between two letters. */
 export async function* applyResend(
   connection: Connection,
   preview: ResendPreview,
@@ -214,8 +212,8 @@ async function resend(sender: Sender, stored: ReceivedMessage): Promise<ResendRe
 }
 
 /**
- * A key that is equal for all letters that a client wrote for the same original, so that only one of
- * them is resent. Undefined for a letter that a broker wrote.
+ * A client can write several dead letters for the same original message. They all get the same key, so
+ * that only one of them is resent. Returns undefined for a dead letter that a broker wrote.
  */
 function originalKeyOf(letter: ReceivedMessage): string | undefined {
   if (!letter.properties.has(PROPERTY.ORIGIN_UNCHECKED)) return undefined;
@@ -223,7 +221,7 @@ function originalKeyOf(letter: ReceivedMessage): string | undefined {
   return hash.update(letter.body).digest('base64');
 }
 
-/** Prefers the broker that stores the letter, so that repeated resends reach the same index. */
+/** Prefers the broker that stores the dead letter, so that this broker can detect a repeated send. */
 async function sendCopy(
   { masters, producer, sent, trustedOrigin }: Sender,
   letter: ReceivedMessage,
@@ -267,7 +265,7 @@ function copyOf(original: ReceivedMessage, topic: string, messageId: string): Ou
   };
 }
 
-/** Waits until the index has the copy. Without an index, a later resend would send duplicates. */
+/** Waits until the message index has the copy. If it never does, a later resend would repeat it. */
 async function requireIndexed(masters: Masters, letter: ReceivedMessage): Promise<void> {
   const { clock } = masters.runtime;
   const deadlineMs = clock.monotonicMs() + INDEX_MS_MAX;

@@ -12,7 +12,6 @@ export function delayLevelsOf(settings: ReadonlyMap<string, string>): string[] {
   return (settings.get('messageDelayLevel') ?? '').split(' ').filter((level) => level !== '');
 }
 
-/** Converts a delay such as `10s` to milliseconds. */
 export function delayMs(delay: string): number {
   return Number(delay.slice(0, -1)) * (UNITS_MS[delay.slice(-1)] ?? 0);
 }

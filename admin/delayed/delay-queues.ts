@@ -66,7 +66,6 @@ interface Scan {
 const MESSAGES_MAX = 50_000;
 const TIMER: DelayLevel = { level: null, delay: null };
 
-/** Reads a broker's queues of delayed messages: first the delay levels, then the timer queue. */
 export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
   const { admin, direct } = scan.connection;
   const { address } = scan.master;

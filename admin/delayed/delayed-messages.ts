@@ -28,7 +28,6 @@ export async function countDelayed(connection: Connection): Promise<DelayedCount
   }));
 }
 
-/** Lists the delayed messages, sorted by due time, starting with the earliest. */
 export async function listDelayed(
   connection: Connection,
   query: DelayedQuery,

@@ -10,7 +10,7 @@ export interface RecallPreview {
   readonly messageId: string;
 }
 
-/** Finds the message that a recall handle names. Throws a `Failure` if the handle is malformed. */
+/** Throws a `Failure` if the handle is malformed. */
 export function previewRecall(recallHandle: string): RecallPreview {
   const { topic, brokerName, uniqueKey } = decodeHandle(recallHandle);
   return { recallHandle, topic, brokerName, messageId: uniqueKey };

@@ -6,7 +6,7 @@
 
 export type Severity = 'critical' | 'warning' | 'info';
 
-/** The suffix of a number's name is its unit: `…Ms`, `…Bytes`, `…Ratio`, `…PerSecond`; else a count. */
+/** A number's name ends with its unit: `Ms`, `Bytes`, `Ratio` or `PerSecond`. Counts have no unit. */
 export type Facts = Readonly<Record<string, string | number>>;
 
 export interface Subject {
@@ -42,7 +42,6 @@ const BYTE_UNITS = [
   ['KiB', 2 ** 10],
 ] as const;
 
-/** Creates a finding by inserting the facts into the texts for its kind. */
 export function findingOf<Kind extends string>(
   table: Readonly<Record<Kind, FindingRow>>,
   kind: Kind,
@@ -55,7 +54,6 @@ export function findingOf<Kind extends string>(
   return { kind, severity, subject, facts, summary: fill(summary), advice: fill(advice) };
 }
 
-/** Sorts the most severe finding first. */
 export function bySeverity(left: Pick<Finding, 'severity'>, right: typeof left): number {
   return RANKS[left.severity] - RANKS[right.severity];
 }

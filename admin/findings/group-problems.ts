@@ -17,7 +17,7 @@ const LAG_MS_MAX = 60_000;
 /** A message counts as about to expire after this fraction of its retention time. */
 const EXPIRING_RATIO = 0.9;
 
-/** For each kind of finding, the summary finding that counts the groups that are not listed. */
+/** For each kind of finding, the kind that counts the groups beyond the first `NAMED_MAX`. */
 const REST = {
   messagesExpiring: 'moreGroupsBehind',
   groupDisabled: 'moreGroupsBehind',
@@ -77,7 +77,7 @@ function retentions(topology: Topology, tables: Tables): (row: GroupRow) => numb
   };
 }
 
-/** The maximum age of a group's oldest message. It is not known which master has that message. */
+/** The age of a group's oldest message. Its master is unknown, so the highest possible age is used. */
 function ages(topology: Topology, tables: Tables): (row: GroupRow) => number {
   const agings = [...new Set(mastersOf(topology).map(({ aging }) => aging))];
   const own = new Set(tables.topics.filter((it) => it.retentionHours).map(({ topic }) => topic));
@@ -92,7 +92,7 @@ function mastersOf({ brokerGroups }: Topology): Replica[] {
   return brokerGroups.flatMap(({ replicas }) => replicas.filter((it) => it.isMaster));
 }
 
-/** Ignores masters with a retention of 0, where the size of the log files decides about removal. */
+/** Ignores masters with a retention of 0. On those, the log file size decides when messages expire. */
 function shortestRetentionMs(topology: Topology): number | null {
   const times = mastersOf(topology).flatMap(({ retentionMs }) => retentionMs || []);
   return times.length === 0 ? null : Math.min(...times);
@@ -102,7 +102,6 @@ function byLag(left: GroupRow, right: GroupRow): number {
   return (right.lagMs ?? 0) - (left.lagMs ?? 0) || (right.lag ?? 0) - (left.lag ?? 0);
 }
 
-/** Chooses the finding for a group that has lag, or that is disabled while it has members. */
 function findLagKind(row: GroupRow, ageMs: number, retentionMs: number | null): Kind | undefined {
   const { isEnabled, members } = row;
   const lagMs = row.lagMs ?? 0;

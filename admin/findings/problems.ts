@@ -37,7 +37,6 @@ export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>
   return findings.toSorted(byUrgency);
 }
 
-/** Like `findProblems`, but only for topics and groups. */
 export function findTableProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
   if (isStandby(topology)) return [];
   return [...findTopicProblems(tables), ...findGroupProblems(topology, tables)].toSorted(byUrgency);

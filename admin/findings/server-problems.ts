@@ -134,7 +134,7 @@ function readOnlyKindOf({ isClosed, tier }: Replica): ProblemKind {
   return isClosed === true && (tier?.files ?? 0) > 0 ? 'servesHistory' : 'masterReadOnly';
 }
 
-/** Upload problems apply only to masters. Failures apply to replicas too, which may serve readers. */
+/** Only masters upload. But replicas read from the bucket too, so their failures are reported. */
 function tierProblems({ timestamp }: Topology, replica: Replica): Problem[] {
   const { address, error, isMaster, state, tier } = replica;
   if (tier === undefined || error !== null) return [];
@@ -157,7 +157,7 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
     recent.filter(
       (it) => it.kind === kind && it.isRecorded === isRecorded && it.formerMasterId !== null,
     ).length;
-  // An inferred election counts as a loss only if a lost master was seen. It may be a hand-over.
+  // An inferred election may be a hand-over. It counts as a loss only if a survey saw a master fail.
   const inferred = count('elected', false);
   const losses = count('elected', true) + Math.min(inferred, count('masterLost', false));
   const planned = count('handedOver', true) + count('forcedElection', true);
@@ -166,7 +166,7 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
   return isFrequent ? [['frequentElections', { elections, periodMs }]] : [];
 }
 
-/** Whether a newly found server still has time for its first answer, so it is not yet reported. */
+/** Whether a newly found server's first answer is still pending. That is not reported as a problem. */
 function isAwaited(servers: readonly Server[]): boolean {
   return servers.some(({ error }) => error === NOT_YET);
 }

@@ -35,7 +35,7 @@ export function findSiteProblems(topology: Topology): Finding<ProblemKind>[] {
   return [findingOf(problemTexts, isSplit ? 'sitesSplit' : usual, CLUSTER, facts)];
 }
 
-/** Whether this site is the standby. It has the offsets of consumer groups, but not their members. */
+/** Whether this site is the standby. A standby knows the groups' offsets, but not their members. */
 export function isStandby({ brokerGroups }: Topology): boolean {
   const states = new Set(brokerGroups.map(({ site }) => site?.state));
   return states.has('standby') && !states.has('primary');

@@ -2,7 +2,6 @@
 import { type CanaryRule, GROUP_ATTRIBUTES } from '../../protocol/bodies/mod.ts';
 import { FilterSyntaxError, readExpression } from '../../protocol/mod.ts';
 
-/** The name of the group attribute that stores each field of a rule. */
 const ATTRIBUTES = {
   messages: 'canary.messages',
   consumers: 'canary.consumers',
@@ -26,7 +25,7 @@ export function canaryRemovalOf(names: Iterable<string>): Record<string, undefin
   return Object.fromEntries(present.map((name) => [name, undefined]));
 }
 
-/** Returns why brokers would refuse the rule, if they would. The text begins with the field's name. */
+/** Returns why brokers would refuse the rule, or undefined. The text begins with the field's name. */
 export function findCanaryProblem(rule: CanaryRule): string | undefined {
   const field = FIELDS.find((one) => !GROUP_ATTRIBUTES[ATTRIBUTES[one]].allows(String(rule[one])));
   if (field === undefined) return undefined;

@@ -53,10 +53,10 @@ export interface CanaryQueue extends CanaryTopic, MessageQueue {
   readonly offsets: ByVersion;
 }
 
-/** The phases in which the canary is missing come first. */
+/** The order matters: the phases in which no canary consumer is connected come first. */
 const PHASES: readonly CanaryPhase[] = ['waiting', 'handedBack', 'running', 'ending'];
 
-/** If the group has no rule, a refusal is not an error: the broker has nothing to report. */
+/** Ignores a broker's refusal if the group has no canary rule. */
 export async function readCanaryOn(
   { inspector }: Connection,
   { address, brokerName }: BrokerProcess,
@@ -71,7 +71,7 @@ export async function readCanaryOn(
   return { brokerName, rule: state === undefined ? rule : state.rule, state };
 }
 
-/** Combines all masters. Undefined if the group has no canary and has caught up after the last one. */
+/** Returns undefined if the group has no canary rule and is not catching up after an earlier canary. */
 export function sumCanary(all: readonly CanaryOnMaster[]): Canary | undefined {
   const rule = all.find((one) => one.rule !== undefined)?.rule ?? null;
   const queues = all.flatMap(queuesOf).toSorted(byPlace);
@@ -108,7 +108,6 @@ export function dividedQueues(canary: Canary | undefined): Map<string, CanaryQue
   return new Map(queues.map((queue) => [showQueue(queue), queue]));
 }
 
-/** Returns the list of queues once for each version, with that version's lag. */
 export function queuesByVersion<Queue extends MessageQueue & { readonly lag: number }>(
   canary: Canary | undefined,
   queues: readonly Queue[],

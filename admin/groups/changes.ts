@@ -126,7 +126,7 @@ export async function applyGroupDeletion(
   }
 }
 
-/** The retry topics that only this group uses. Groups such as `a` and `a_b` may share a retry topic. */
+/** The retry topics that only this group uses. For POP, groups `a` and `a_b` may share a retry topic. */
 async function ownRetryTopics(masters: Masters, group: string): Promise<string[]> {
   const progress = await masters.askAll(({ address }) =>
     masters.inspector.groups.progress(address, group),

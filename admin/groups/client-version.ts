@@ -1,6 +1,6 @@
 /** Clients send their version as an index into RocketMQ's list of versions. */
 
-/** The index of RocketMQ 3.9. From there on, the list has a snapshot before each release. */
+/** The index of RocketMQ 3.9. From this index on, each release has two entries: snapshot and final. */
 const FIRST_REGULAR = 194;
 
 /** Returns a name such as `4.9.4`, or the plain number for versions before 3.9. */

@@ -8,7 +8,6 @@ import type { BrokerProcess } from '../brokers/selection.ts';
 
 export interface GroupOnMaster {
   readonly master: BrokerProcess;
-  /** Undefined if the master does not have the group. */
   readonly config: GroupConfig | undefined;
 }
 
@@ -40,7 +39,6 @@ export async function readGroups(masters: Masters): Promise<Map<string, GroupOnM
   return Map.groupBy(all.flat(), ({ config }) => config.groupName);
 }
 
-/** One entry for every master, even for masters that do not have the group. */
 export async function readGroup(masters: Masters, group: string): Promise<GroupOnMaster[]> {
   requireGroupName(group);
   return masters.askAll(async (master) => {
@@ -49,7 +47,7 @@ export async function readGroup(masters: Masters, group: string): Promise<GroupO
   });
 }
 
-/** Like `readGroup`, but throws if no master has the group. `action` is for the failure's message. */
+/** `action` is the verb in the failure's message: "Cannot <action> group ...". */
 export async function requireGroup(
   masters: Masters,
   group: string,
@@ -60,7 +58,6 @@ export async function requireGroup(
   throw await groupNotFound(masters, group, action);
 }
 
-/** Builds the failure for a group that no master has. The message suggests a similar name. */
 export async function groupNotFound(
   masters: Masters,
   group: string,
@@ -74,7 +71,6 @@ export async function groupNotFound(
   return new Failure('GroupNotFound', `Cannot ${action} group "${group}": no broker has it${hint}`);
 }
 
-/** The config to copy to masters that do not have the group. */
 export function findAnyConfig(onMasters: readonly GroupOnMaster[]): GroupConfig | undefined {
   return onMasters.find(({ config }) => config !== undefined)?.config;
 }

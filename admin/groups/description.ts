@@ -37,7 +37,6 @@ export interface TopicLag {
 
 const GROUPS_AT_ONCE = 32;
 
-/** All groups except the brokers' internal groups, sorted by name. */
 export async function listGroups(connection: Connection): Promise<GroupSummary[]> {
   const masters = await lookUpMasters(connection);
   const configs = await readGroups(masters);

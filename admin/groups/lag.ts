@@ -18,7 +18,6 @@ export interface GroupLag {
   readonly queues: readonly QueueLag[];
 }
 
-/** The lag in one topic, or in all topics in which the group has offsets. */
 export async function readGroupLag(
   { admin }: Connection,
   group: string,

@@ -34,7 +34,7 @@ export async function readProgress(
   if (lite === undefined || (topic ?? lite.parentTopic) !== lite.parentTopic) {
     return readGroupLag(connection, group, { topic });
   }
-  // Asks about all topics. Asked about the parent topic, brokers would count all its messages as lag.
+  // Asks about all topics. A query for the parent topic would count all its messages as lag.
   const all = await readGroupLag(connection, group);
   const queues = all.queues.filter((queue) => queue.topic === (topic ?? queue.topic));
   return { ...all, lag: sumLag(queues) + lite.lag, queues, lite };
@@ -50,7 +50,6 @@ export async function readLiteLag(
   return findLiteLag(connection, onMasters, query);
 }
 
-/** Like `readLiteLag`, for a group whose settings are known. */
 export async function findLiteLag(
   { inspector }: Connection,
   onMasters: readonly GroupOnMaster[],

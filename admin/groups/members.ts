@@ -103,7 +103,6 @@ export async function describeMembers(
   return { group, members: answers.map((answer) => reportOf(answer, queues)), queues };
 }
 
-/** The members and subscriptions of a group, from each master to which the group is connected. */
 export async function readConnections(
   masters: Masters,
   group: string,
@@ -115,7 +114,6 @@ export async function readConnections(
   return found.flat();
 }
 
-/** Whether a member holds messages of a queue and has finished none for a minute. */
 export function isHanging(
   { unfinished, lastConsumeTimestamp }: Pick<AssignedQueue, 'unfinished' | 'lastConsumeTimestamp'>,
   nowMs: number,
@@ -135,7 +133,6 @@ export function withHandlersFirst(stacks: string, group: string): string {
   return threads.toSorted((left, right) => rankOf(left) - rankOf(right)).join('');
 }
 
-/** Reads the state of the canary. Sends no request if the group has no canary rule. */
 async function findCanary(
   masters: Masters,
   onMasters: readonly GroupOnMaster[],
@@ -148,7 +145,6 @@ async function findCanary(
   return sumCanary((await Promise.all(asked)).filter(({ state }) => state !== undefined));
 }
 
-/** Lists each member once, together with one of the masters to which it is connected. */
 async function connectedMembers(masters: Masters, group: string): Promise<ConnectedMember[]> {
   const byId = new Map<string, ConnectedMember>();
   for (const { master, members } of await readConnections(masters, group)) {

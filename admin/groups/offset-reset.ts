@@ -151,7 +151,7 @@ function withPopState(move: OffsetMove, state: PopQueueState | undefined): Offse
   if (state === undefined) return move;
   const offsetBefore = state.nextOffset ?? move.offsetBefore;
   const oldestOffset = state.oldest?.queueOffset ?? Infinity;
-  // In a queue that is popped in order, the offset stays at the messages in flight.
+  // With ordered POP, the offset does not move past messages in flight, so a reset drops none.
   if (oldestOffset >= (offsetBefore ?? 0)) return { ...move, offsetBefore };
   return { ...move, offsetBefore, inFlight: { count: state.inFlight, oldestOffset } };
 }

@@ -30,7 +30,6 @@ export async function describeRetries(
   return (await Promise.all(onMasters.map((one) => readSchedule(connection, one)))).flat();
 }
 
-/** The delay before each retry. The list ends at the highest delay level. */
 export function waitsOf(levels: readonly string[], retries: number): string[] {
   return levels.slice(FIRST_LEVEL - 1).slice(0, retries);
 }

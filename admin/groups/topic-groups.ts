@@ -18,7 +18,7 @@ export async function groupsOfTopic(
   return [...new Set([...others, ...committed])].filter((group) => !isOwnGroup(group)).toSorted();
 }
 
-/** The groups of the message's topic, and the groups that consume that topic's lite topics. */
+/** The groups that consume the message's topic, directly or through its lite topics. */
 export async function groupsOfMessage(
   connection: Connection,
   master: BrokerProcess,

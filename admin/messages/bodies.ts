@@ -17,7 +17,6 @@ export async function withPlainBody(
   return body instanceof Error ? { ...rest, bodyError: body.message } : { ...rest, body };
 }
 
-/** Decompresses all bodies, for a command that prints them. Throws a `Failure` if they are too big. */
 export async function withPlainBodies(
   connection: Pick<Connection, 'runtime'>,
   messages: readonly ReceivedMessage[],

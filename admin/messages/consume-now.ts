@@ -17,7 +17,6 @@ export interface ConsumeNowRequest {
 
 export interface ConsumeNowResult {
   readonly clientId: string;
-  /** `CR_SUCCESS` or `CR_COMMIT` if the handler succeeded. */
   readonly result: DirectConsumption['result'];
   readonly isSuccess: boolean;
   /** For example the exception that the handler threw. */

@@ -16,9 +16,8 @@ export interface ConsumeRequest {
   readonly group?: string | undefined;
   /** A tag expression such as `TagA || TagB`. */
   readonly tag?: string | undefined;
-  /** Where to start; by default at the first message. Refused if the group has different offsets. */
+  /** Where to start (default: the first message). Refused if the group already has other offsets. */
   readonly from?: StartFrom | undefined;
-  /** Stops after this many messages. */
   readonly count?: number | undefined;
   /** Ends when no message has arrived for this long. */
   readonly timeoutMs?: number | undefined;
@@ -28,7 +27,7 @@ export interface ConsumeListener {
   readonly signal: AbortSignal;
   readonly onMessage: (message: ReceivedMessage) => void;
   readonly onStart?: () => void;
-  /** Gets errors after which the client retries. An error is not repeated until a message arrives. */
+  /** Gets errors after which the client retries. Each error is reported once between two messages. */
   readonly onError?: (error: Error) => void;
 }
 
@@ -56,7 +55,6 @@ export async function consumeMessages(
   return { endedBy: await consumption.ended, messages: consumption.messages };
 }
 
-/** Passes messages to the listener and decides when to end. */
 class Consumption {
   readonly #clock: Clock;
   readonly #request: ConsumeRequest;

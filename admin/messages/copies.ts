@@ -84,7 +84,6 @@ export async function searchCopies(
   return joined(found.map((all) => ({ all: all.filter(isShown), isCut: mayBeCut(all) })));
 }
 
-/** Whether a broker may have truncated this result of a search by id or key. */
 export function mayBeCut(hits: readonly ReceivedMessage[]): boolean {
   let bytes = RECORD_BYTES_MAX;
   for (const { body, properties } of hits) {

@@ -1,8 +1,8 @@
 /**
  * The state of a message in one group, derived from what the brokers store. If the group failed to
  * consume the message, copies exist among the group's retries or dead letters. A Java client may send
- * those copies to any broker. So a message behind the group's offset counts as consumed only if a
- * complete search finds no copy.
+ * those copies to any broker. So even if the group's offset has passed the message, the message counts
+ * as consumed only if a complete search finds no copy.
  */
 import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
@@ -81,7 +81,7 @@ export async function readDelivery(
     readFailureCopies(connection, tracked),
   ]);
   if (members?.messageModel === 'BROADCASTING') return { delivery: { state: 'not known' }, copies };
-  // Failures come first: an earlier message can hold the offset back although this one has failed.
+  // Checks for failures first. This message may have failed while an earlier one blocks the offset.
   const afterFailure = await findDeliveryAfterFailure(connection, tracked, copies);
   const delivery = afterFailure ?? deliveryAt(position, members, message);
   if (delivery.state !== 'consumed' || copies.isComplete) return { delivery, copies };
@@ -112,7 +112,6 @@ async function readPosition(
   };
 }
 
-/** Returns undefined unless the group gets the message from a lite topic. */
 async function findLitePosition(
   inspector: Connection['inspector'],
   { address, group }: { readonly address: string; readonly group: string },
@@ -196,7 +195,6 @@ function deliveryAt(
   return { state: 'consumed', retry: null };
 }
 
-/** Returns the group's tag expression if that expression excludes the message. */
 function findExcludingExpression(
   members: GroupMembers | undefined,
   { tags, topic }: ReceivedMessage,

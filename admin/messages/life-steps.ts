@@ -101,7 +101,7 @@ export function stepsInGroup(
   );
   const isInFlight = delivery.state === 'not yet' && delivery.isInFlight === true;
   const last = LAST_STEPS[delivery.state];
-  // A trace is more current than the offset, which is committed a few seconds later.
+  // If the trace says `consumed`, ignore the offset: consumers commit it a few seconds later.
   const isFinished = attempts.at(-1)?.kind === 'consumed';
   return [
     ...attempts,
@@ -160,7 +160,7 @@ function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
   ].filter(({ attempt }) => (attempt ?? 0) <= attemptsMax);
 }
 
-/** Keeps the first of duplicate steps, and all traced steps: in a broadcast, each host has its own. */
+/** Removes duplicate steps. Keeps all traced steps, because in broadcast mode many hosts consume. */
 function distinct(steps: readonly LifeStep[]): LifeStep[] {
   return [...Map.groupBy(steps, ({ kind, attempt }) => `${kind} ${attempt}`).values()].flatMap(
     (same) => same.filter((step, at) => at === 0 || isTraced(step)),

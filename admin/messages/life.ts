@@ -54,7 +54,6 @@ import { askGroups } from './tracking.ts';
 const GROUPS_MAX = 100;
 
 export interface LifeQuery {
-  /** `RMQ_SYS_TRACE_TOPIC` if absent. */
   readonly traceTopic?: string | undefined;
 }
 
@@ -146,8 +145,8 @@ async function findOriginal({
 }
 
 /**
- * The topics that the message may have come from. There can be several, because a POP retry shows its
- * origin only in the name `%RETRY%group_topic`, and both names may contain `_`.
+ * The topics that the message may have come from. There can be several: a POP retry shows its origin
+ * only in the name `%RETRY%<group>_<topic>`, and both the group and the topic may contain `_`.
  */
 function possibleOrigins(message: ReceivedMessage): string[] {
   const target = targetOf(message);
@@ -190,7 +189,6 @@ function selectRecords(
   });
 }
 
-/** What has become of a message that is not in its topic. */
 async function readOutcome(
   { connection, master, message }: MessageAtMaster,
   halves: readonly ReceivedMessage[],
@@ -212,7 +210,7 @@ async function readOutcome(
     return 'waiting';
   }
   const isGivenUp = givenUp.all.some((copy) => targetOf(copy) === target);
-  // If the index lacks the half message, it would lack a commit too, so the outcome is unknown.
+  // A rollback is inferred only if the index has the half message, and so would have a commit too.
   return open.isCut || isGivenUp || halves.length === 0 ? 'unknown' : 'rolledBack';
 }
 

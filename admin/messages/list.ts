@@ -14,7 +14,6 @@ import { withPlainBodies } from './bodies.ts';
 
 export interface MessageRange {
   readonly topic: string;
-  /** The queue to read. If absent, all queues are read. */
   readonly queue?: QueueSelection | undefined;
   /** Where the list starts. If absent, the list has the newest messages before `to`. */
   readonly from?: QueuePosition | undefined;

@@ -11,7 +11,7 @@ export function originOf(letter: DeadLetterFields): string {
   return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
 }
 
-/** Number of failures. For POP, `reconsumeTimes` also counts a last delivery that the proxy kept. */
+/** For POP, `reconsumeTimes` includes a last delivery that the proxy did not pass to a consumer. */
 export function failuresOf(letter: DeadLetterFields): number {
   return letter.reconsumeTimes - (findPopOrigin(letter) === undefined ? 0 : 1);
 }

@@ -34,7 +34,7 @@ export interface MessageFilter {
   readonly sql?: string | undefined;
 }
 
-/** The offset of the next message by `brokerName:queueId`. When reading backwards, that offset + 1. */
+/** Maps `brokerName:queueId` to the next message's offset (plus 1 when reading backwards). */
 type Positions = ReadonlyMap<string, number>;
 
 export interface MessageScan extends MessageFilter {
@@ -76,7 +76,6 @@ interface Lane<T> {
   entries: Entry<T>[];
 }
 
-/** Runs one scan. Throws a `Failure` if the filter is malformed. */
 export async function scanMessages<T>(
   masters: Masters,
   scan: MessageScan,
@@ -128,7 +127,6 @@ class Scanner<T> {
     this.#filter = filterOf(scan);
   }
 
-  /** Reads the first message of each queue. */
   async open(): Promise<void> {
     const waiting = this.#scan.queues.values();
     const work = async (): Promise<void> => {
@@ -185,7 +183,6 @@ class Scanner<T> {
     return offsetAt(this.#masters, queue, new Date(timestamp));
   }
 
-  /** Fetches until the lane has a message or has reached the end of its queue. */
   async #fill(lane: Lane<T>): Promise<void> {
     const { isForwards } = this.#scan;
     const { queue, readPosition: at, readCount: count } = lane;
@@ -213,7 +210,7 @@ class Scanner<T> {
     lane.readCount = Math.min(READ.messages, 4 * count, Math.ceil(READ.bytes / largest));
   }
 
-  /** Applies the filter. A decompressed body is released when this call returns. */
+  /** A decompressed body is released when this call returns, unless `keep` holds on to it. */
   async #examine(stored: ReceivedMessage): Promise<{ kept?: T | undefined; bytes: number }> {
     if (!this.#filter.passesProperties(stored)) return { bytes: stored.body.length };
     const { withBodies = false, text = '' } = this.#scan;
@@ -222,7 +219,7 @@ class Scanner<T> {
     return { kept, bytes: message.body.length };
   }
 
-  /** The lane whose message comes next. Undefined if no lane has a message in the time range. */
+  /** The queue whose message comes next. Undefined if no queue has a message in the time range. */
   #findNext(): Lane<T> | undefined {
     const { isForwards, fromTimestamp = -Infinity, toTimestamp = Infinity } = this.#scan;
     let best: Lane<T> | undefined;

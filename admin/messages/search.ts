@@ -3,7 +3,7 @@ import type { KeyQuery, MessagePage, PageQuery, ReceivedMessage } from '../../cl
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
 
-/** An id that a broker assigned. It contains an IPv4 or IPv6 address. */
+/** The format of an offset id, which a broker assigns. It contains an IPv4 or IPv6 address. */
 const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
 
 export interface MessageLookup {

@@ -10,7 +10,6 @@ export interface SendRequest {
   readonly queue?: QueueSelection | undefined;
 }
 
-/** Sends one message after another and yields each result. `signal` stops it between two sends. */
 export async function* sendMessages(
   connection: Connection,
   { message, count, queue: selection }: SendRequest,

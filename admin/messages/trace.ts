@@ -38,7 +38,6 @@ export async function traceMessage(
   return traceSteps((await readTraceRecords(connection, query)).map(({ record }) => record));
 }
 
-/** Returns each trace record with the address of the client that wrote it. */
 export async function readTraceRecords(
   connection: Connection,
   { id, traceTopic }: TraceQuery,
@@ -61,7 +60,6 @@ export async function readTraceRecords(
   return records;
 }
 
-/** Joins the start and the end of each consume attempt, and sorts the steps by time. */
 export function traceSteps(records: readonly TraceRecord[]): TraceStep[] {
   const ends = new Map<string, ConsumedRecord>();
   for (const record of records) if (record.kind === 'consumed') ends.set(record.requestId, record);

@@ -44,7 +44,6 @@ export async function trackMessage(
   return tracks;
 }
 
-/** Asks about a few groups at a time. The results have the order of `groups`. */
 export async function askGroups<T>(
   { onProgress }: Connection,
   groups: readonly string[],

@@ -103,7 +103,6 @@ async function readSenders(
   return senders;
 }
 
-/** Merges the connections of each producer, because a producer is connected to several masters. */
 function summarise(
   connections: readonly (ConnectedProducer & { readonly brokerName: string })[],
 ): ProducerSummary[] {

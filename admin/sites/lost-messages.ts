@@ -1,7 +1,7 @@
 /**
- * The messages that this site dropped in order to follow the other site's log (ADR 67). Each broker
- * keeps its own copy of them. The primary never stores a message twice, so every operation can be
- * repeated.
+ * The messages that this site removed from its log in order to replicate the other site's log (ADR 67).
+ * Each broker keeps its own copy of the removed messages. The primary never stores a message twice, so
+ * every operation can be repeated.
  */
 import { generationOf, type LostMessage, type LostTail } from '../../protocol/bodies/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
@@ -70,7 +70,7 @@ export async function* readLostMessages(
   }
 }
 
-/** Resends the lost messages, and then removes their copies unless there are problems. */
+/** Resends the lost messages. If that had no problems, deletes the brokers' copies of the loss. */
 export async function resendLoss(connection: Connection, loss: Loss): Promise<ResendReport> {
   if (loss.summary.hasRecalls) await resendPages(connection, loss, true);
   const { counts, problems } = await resendPages(connection, loss, false);

@@ -11,7 +11,7 @@ import type { Connection } from '../connection.ts';
 
 const LIMITS = { timeoutMs: 2000 };
 
-/** A caller with `knownBrokers` needs no name servers. */
+/** If `knownBrokers` is set, no name servers are needed. */
 export type SiteConnection = Pick<Connection, 'direct' | 'nameServers' | 'onProgress' | 'runtime'> &
   Partial<Connection>;
 
@@ -87,7 +87,7 @@ async function readGroup(
   return { brokerName, role: 'single', obstacles, ...(await readFormerLosses(direct, addresses)) };
 }
 
-/** Counts lost messages without a second site. Brokers keep them after that site is removed. */
+/** Counts the lost messages that brokers still keep after the second site was removed. */
 async function readFormerLosses(direct: SiteConnection['direct'], addresses: ReadonlySet<string>) {
   const infos = await answersOf(Array.from(addresses, (one) => direct.runtimeInfo(one, LIMITS)));
   const lostMessages = Math.max(0, ...infos.map((info) => Number(info.get('lostMessages') ?? 0)));
@@ -103,7 +103,6 @@ function requireOneSite(answers: readonly SiteStatus[]): void {
   );
 }
 
-/** Derives a group's role and obstacles from the status of its elected broker. */
 export function judgeSite({
   own,
   peer,
@@ -125,7 +124,6 @@ export function judgeSite({
   };
 }
 
-/** Leaves out the servers that cannot be reached. */
 async function answersOf<T>(calls: readonly Promise<T>[]): Promise<T[]> {
   return (await Promise.allSettled(calls)).flatMap((result) => {
     if (result.status === 'fulfilled') return [result.value];

@@ -29,14 +29,14 @@ export async function switchOver(connection: SiteConnection): Promise<string[]> 
   return groups.map(({ brokerName }) => brokerName);
 }
 
-/** Lists the groups that this site does not serve. A group needs an elected broker to be promoted. */
+/** Lists the broker groups that this site does not serve. Throws if none has an elected broker. */
 export async function previewPromotion(connection: SiteConnection): Promise<SiteGroup[]> {
   const groups = await readPassiveGroups(connection);
   if (!groups.some(({ elected }) => elected)) requireNone('promote this site', groups);
   return groups;
 }
 
-/** Promotes all groups that have an elected broker. Then fails if any group has none. */
+/** Promotes the broker groups that have an elected broker. Throws afterwards if others remain. */
 export async function applyPromotion(connection: SiteConnection, preview: readonly SiteGroup[]) {
   const { site } = connection.direct;
   const shown = new Map(preview.map((group) => [group.brokerName, group]));
@@ -56,7 +56,7 @@ export async function applyPromotion(connection: SiteConnection, preview: readon
   requireNone('promote all groups', await readPassiveGroups(connection));
 }
 
-/** Whether the preview still holds. Since then, the role may have changed or the log become shorter. */
+/** Whether the preview is still valid: same role and generation, and no more messages would be lost. */
 function isCovered(now: SiteGroup, shown: SiteGroup): boolean {
   if (now.role !== shown.role || now.elected?.generation !== shown.elected?.generation) {
     return false;

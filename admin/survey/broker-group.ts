@@ -63,7 +63,7 @@ export function describeGroup(
   };
 }
 
-/** If `members` is absent, a master that has left the routes counts until a new master appears. */
+/** If `members` is absent, a master that left the routes stays the master until another appears. */
 export function findMaster(
   brokers: readonly WatchedBroker[],
   members?: Members,
@@ -110,7 +110,8 @@ function findInSync(
   if (mode === 'single') return new Set([master]);
   const connections = master.replication.value?.replicas;
   if (connections === undefined) return undefined;
-  // A master lists replicas by their outgoing ports, which identify no broker. So only count them.
+  // A master lists replicas by their outgoing ports, which identify no broker. So take the number of
+  // in-sync replicas, and assume that those with the longest logs are meant.
   const count = connections.filter(({ isInSync }) => isInSync).length;
   const replicas = brokers
     .filter((broker) => broker !== master && broker.error === null)
@@ -146,8 +147,8 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
 }
 
 /**
- * The DLedger peers that are not listed anywhere, because RocketMQ's brokers do not report each other.
- * Only their election addresses are known, so they cannot be queried.
+ * The peers in `dLegerPeers` that no server has reported. RocketMQ's brokers do not report each other.
+ * Only the election addresses of these peers are known, so they cannot be queried.
  */
 function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
   const ids = brokers.map(({ settings }) => settings.last?.dledgerId);

@@ -24,7 +24,7 @@ import type { GroupEntry, Page, TopicEntry } from './table-sums.ts';
 
 const SINGLES_MAX = 20;
 
-/** A group's progress in one topic. Figures are null if the broker cannot report all groups. */
+/** A group's progress in one topic. The figures are null if the bulk request for progress failed. */
 interface Reading {
   readonly topic: string;
   readonly lag: number | null;
@@ -76,7 +76,7 @@ async function readProgress({ survey }: Connection, address: string): Promise<Pr
   } catch (error) {
     requireCallError(error);
   }
-  // With about 100,000 queues, the progress exceeds a frame. The offsets still show who reads what.
+  // With about 100,000 queues, the answer is too big for a frame. Offsets still show a group's topics.
   byGroup.clear();
   for (const key of await survey.offsetKeys(address)) {
     const [topic, group] = halvesOf(key);
@@ -164,7 +164,7 @@ async function readGroups(
   });
 }
 
-/** Asks about the first items only. Items whose call fails are left out. */
+/** Calls `ask` for the first `SINGLES_MAX` items. Items whose call fails are left out. */
 async function askSome<T, Answer>(
   items: readonly T[],
   ask: (item: T) => Promise<Answer>,

@@ -30,7 +30,6 @@ export class Probe<T> {
     this.#ask = ask;
   }
 
-  /** The answer, unless the server is silent or has refused. */
   get value(): T | undefined {
     return this.error === null ? this.last : undefined;
   }
@@ -47,17 +46,15 @@ export class Probe<T> {
     return this.#failure instanceof RemoteRefusal ? this.#failure.code : undefined;
   }
 
-  /** The time since the last call began. */
   get ageMs(): number {
     return this.#clock.monotonicMs() - this.#beganMs;
   }
 
-  /** Makes the next `refresh` send a request, even if the last answer is recent. */
   expire(): void {
     this.isStale = true;
   }
 
-  /** Begins a call, unless one is under way or the last answer is younger than `validMs`. */
+  /** Begins a call, unless a call is in progress or the last answer is younger than `validMs`. */
   refresh(validMs: number): Promise<void> | undefined {
     const isUnreachable = this.#failure !== undefined && this.refusalCode === undefined;
     const isDue = this.isStale || isUnreachable || this.ageMs >= validMs;
@@ -80,7 +77,7 @@ export class Probe<T> {
   }
 }
 
-/** Refreshes a probe whose answer is older than `validMs`. By default, in every survey round. */
+/** Refreshes a probe whose answer is older than `validMs`. The default is 0: in every survey. */
 export type Ask = (probe: Probe<unknown>, validMs?: number) => void;
 
 /** Returns the error of a failed call. Any other error is a bug, and is rethrown. */

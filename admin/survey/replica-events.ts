@@ -92,7 +92,7 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
   const master = findWorkingMaster(group);
   const formerMasterId = before.master?.id ?? null;
   if (master !== undefined) {
-    // Reports `elected` in any case: two surveys cannot tell a hand-over from an election.
+    // Two surveys cannot tell a hand-over from an election, so both are reported as `elected`.
     return isElected(group, master, before)
       ? [{ kind: 'elected', id: master.id, formerMasterId }]
       : [];
@@ -103,7 +103,7 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
   return [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }];
 }
 
-/** Whether a missing master counts as lost. During a hand-over, it still answers as a replica. */
+/** Whether a missing master counts as lost. In a hand-over, the old master answers as a replica. */
 function isLost({ replicas }: BrokerGroup, { master, readingsWithout }: Known): boolean {
   const former = replicas.find(({ id }) => id === master?.id);
   return former?.state !== 'replica' || readingsWithout >= HAND_OVER_READINGS_MAX;
@@ -138,7 +138,6 @@ function restarts({ replicas }: BrokerGroup, before: Known): Change[] {
   });
 }
 
-/** Skips kinds of events that this version does not know. */
 function recordedEvents(brokerName: string, history: History): ReplicaEvent[] {
   return (history.get(brokerName)?.events ?? []).flatMap((event) => {
     const { brokerId: id = null, epoch, formerMasterId = null, reason = null, timestamp } = event;

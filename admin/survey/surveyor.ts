@@ -34,7 +34,6 @@ export class Surveyor {
     this.#tablesReader = new TablesReader(connection);
   }
 
-  /** Concurrent calls share one result. */
   readTopology(): Promise<Topology> {
     this.#topology ??= this.#topologyReader.read(this.#waitMs).finally(() => {
       this.#topology = undefined;
@@ -42,7 +41,7 @@ export class Surveyor {
     return this.#topology;
   }
 
-  /** Reads the topics and groups from the masters in `topology`. Concurrent calls share one result. */
+  /** Concurrent calls share one result, even if they pass different topologies. */
   readTables(topology: Topology): Promise<Tables> {
     this.#tables ??= this.#tablesReader.read(topology).finally(() => {
       this.#tables = undefined;

@@ -65,7 +65,7 @@ export class TableSums {
     for (const entry of groups) this.#addGroup(brokerName, entry);
   }
 
-  /** Keeps the previous rows of brokers that did not answer, without figures, so they stay listed. */
+  /** Keeps the previous rows, without figures, so that names on silent brokers stay listed. */
   keepNames(former: Tables, silent: ReadonlySet<string>): void {
     for (const row of former.topics) {
       const isSilent = row.brokerNames.some((name) => silent.has(name));
@@ -81,7 +81,6 @@ export class TableSums {
     }
   }
 
-  /** Sorts the rows, and links groups and topics. */
   async finish(clock: Clock): Promise<Pick<Tables, 'topics' | 'groups' | 'retryOwners'>> {
     await endOfTurn(clock);
     const groups = sortedValues(this.#groups);
@@ -154,7 +153,7 @@ export class TableSums {
     const isSame =
       topics.length === row.topics.length && topics.every((t, i) => t === row.topics[i]);
     if (!isSame) row.topics = [...new Set([...row.topics, ...topics])];
-    // A member is connected to every master of its topics, so one known count is enough.
+    // A member is connected to every master of its topics, so the count of one master is enough.
     row.members = largest(row.members, members) ?? (row.members || members || null);
     row.isEnabled &&= isEnabled === 1;
     row.lag = sum(row.lag, lag);
@@ -192,7 +191,6 @@ export class TableSums {
     lists.set(key, this.#listWith(lists.get(key) ?? NONE, name));
   }
 
-  /** Returns the shared list that is `list` plus `name`, or `list` itself if it contains `name`. */
   #listWith(list: readonly string[], name: string): readonly string[] {
     const longer = this.#lists.get(list) ?? new Map<string, readonly string[]>();
     const found = longer.get(name);

@@ -70,7 +70,7 @@ export class TablesReader {
     }
   }
 
-  /** Returns false if the broker does not know the request. */
+  /** Returns false if the broker does not support the summary request. */
   async #addSummary(sums: TableSums, brokerName: string, { address }: Replica): Promise<boolean> {
     const { runtime, survey } = this.#connection;
     this.#bulk.delete(brokerName);

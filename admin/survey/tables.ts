@@ -7,7 +7,7 @@ import type { Cleanup } from '../topics/attributes.ts';
 import type { TopicSummary } from '../topics/list.ts';
 
 export interface Tables {
-  /** When the oldest of the figures was read. */
+  /** The time at which the oldest figure was read. */
   readonly timestamp: number;
   /** Sorted by name; includes retry, dead-letter and system topics. */
   readonly topics: readonly TopicRow[];

@@ -91,7 +91,7 @@ export class TopologyReader {
     }
   }
 
-  /** Finds the master's own address. If no known broker is the master, asks at the group address. */
+  /** Finds the master's own address, for a route that has only the group address. */
   #findBehind(
     brokerName: string,
     brokers: readonly WatchedBroker[],
@@ -127,7 +127,7 @@ export class TopologyReader {
     }
   }
 
-  /** Includes groups that only the controllers know, unless they belong to another cluster. */
+  /** Maps broker groups to clusters. Includes this cluster's groups that only the controllers know. */
   #clustersOfGroups(groups: ReadonlyMap<string, readonly WatchedBroker[]>): Map<string, string> {
     const clusters = new Map(Array.from(groups, ([name, [one]]) => [name, one?.cluster ?? '']));
     const own = new Set(clusters.values());
@@ -192,7 +192,6 @@ export class TopologyReader {
   }
 }
 
-/** Whether a broker that has left the routes was removed from its group. */
 function isRemoved(
   broker: WatchedBroker,
   brokers: readonly WatchedBroker[],

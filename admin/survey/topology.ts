@@ -58,7 +58,7 @@ export interface GroupSite {
   readonly lagMs: number | null;
   /** The reasons why a switchover drill would fail. */
   readonly problems: readonly string[];
-  /** Number of messages kept because the other site lacked them, on the broker that has the most. */
+  /** Messages set aside because the other site lacked them: the highest count on one broker. */
   readonly lostMessages?: number;
   /** The broker groups of the other site. */
   readonly otherGroups: readonly string[];
@@ -68,14 +68,12 @@ export interface Replica extends Server, BrokerFigures {
   /** The broker's permanent id, such as the id from the controllers. An election does not change it. */
   readonly id: number;
   readonly isMaster: boolean;
-  /** Whether a name server lists the broker. */
   readonly isInRoutes: boolean;
   readonly implementation: BrokerGroup['implementation'];
   readonly state: BrokerState;
   readonly isInSync: boolean | null;
   readonly behindBytes: number | null;
   readonly startTimestamp: number | null;
-  /** How long the broker keeps messages. */
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
   /** A problem that the broker reports with the keys that encrypt its passwords. */

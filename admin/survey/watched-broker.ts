@@ -12,7 +12,7 @@ import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 
-/** Cache time of the runtime info. RocketMQ may need a second for it, to count the timer wheel. */
+/** Cache time of the runtime info. RocketMQ may take a second to answer: it counts all timers. */
 const INFO_VALID_MS = { gantry: 2000, java: 15_000 };
 /** A long timeout: on a busy machine the request takes many seconds, and a retry would add load. */
 const INFO_LIMITS = { timeoutMs: 45_000 };
@@ -74,17 +74,14 @@ export class WatchedBroker {
     this.#site = new Probe(clock, () => direct.site.findStatus(address));
   }
 
-  /** Undefined if there is no second site. */
   get site(): SiteStatus | undefined {
     return this.error === null && this.settings.last?.hasSite ? this.#site.value : undefined;
   }
 
-  /** Why the broker counts as silent, or null if it answers. */
   get error(): string | null {
     return this.#hasReplication ? this.replication.error : this.settings.error;
   }
 
-  /** The broker's runtime info, if the broker answers and the info is recent. */
   get figures(): ReadonlyMap<string, string> | undefined {
     const isRecent = this.#clock.monotonicMs() - this.info.answeredMs < INFO_SHOWN_MS;
     return this.error === null && isRecent ? this.info.last : undefined;
@@ -99,7 +96,6 @@ export class WatchedBroker {
     return Number(this.figures?.get('bootTimestamp')) || null;
   }
 
-  /** The end of the broker's log, and when the broker reported it. */
   get logEnd(): { readonly offset: number; readonly atMs: number } | undefined {
     const { info, replication } = this;
     const told = replication.value?.logEnd;

@@ -27,7 +27,6 @@ interface WatchedController {
 export class WatchedControllers {
   readonly #connection: Connection;
   readonly #all = new Map<string, WatchedController>();
-  /** The broker groups to ask about. */
   #names: ReadonlySet<string> = new Set();
   /** The election history of each group. It is kept while the controllers have no leader. */
   readonly history = new Map<string, NonNullable<ReturnType<ElectionHistory['groups']['get']>>>();
@@ -77,7 +76,7 @@ export class WatchedControllers {
     if (isUnsupported) this.history.clear();
   }
 
-  /** Prefers the controllers' own list of peers if it is longer: an address may be a load balancer. */
+  /** Uses the controllers' own list of peers if it is longer. A given address may be a load balancer. */
   #withPeers(addresses: ReadonlySet<string>): ReadonlySet<string> {
     if (addresses.size === 0) return addresses;
     const views = [...this.#all.values()].map(({ view }) => view);

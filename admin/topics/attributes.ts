@@ -27,7 +27,7 @@ export interface Cleanup {
   readonly retentionHours?: number;
 }
 
-/** Converts the settings to attributes. An undefined value in the result removes the attribute. */
+/** An undefined value in the result removes the attribute. */
 export function attributesOf(settings: AttributeSettings): Record<string, string | undefined> {
   const given = Object.entries({
     'message.type': settings.messageType,

@@ -73,7 +73,6 @@ export async function createTopic(
   });
 }
 
-/** Updates the topic on every selected master that has it. */
 export async function updateTopic(
   connection: Connection,
   topic: string,

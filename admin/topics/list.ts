@@ -5,7 +5,6 @@ import type { Connection } from '../connection.ts';
 
 export interface TopicSummary {
   readonly topic: string;
-  /** Topics that users have created are `normal`. */
   readonly kind: 'normal' | 'retry' | 'dead letter' | 'system';
 }
 
@@ -15,7 +14,7 @@ export async function listTopics({ admin }: Connection): Promise<TopicSummary[]>
   return names.map((topic) => ({ topic, kind: kindOfTopic(topic) }));
 }
 
-/** Returns a classifier for topics. A topic named after a broker or cluster is a system topic. */
+/** A topic named after a broker or cluster is a system topic. */
 export function topicKinds(
   clusters: ReadonlySet<string>,
   brokerNames: readonly string[],
@@ -24,7 +23,6 @@ export function topicKinds(
   return (topic) => (own.has(topic) ? 'system' : kindOf(topic));
 }
 
-/** The existing topic that a mistyped name probably stands for. */
 export async function findSimilarTopic(
   { admin }: Connection,
   name: string,

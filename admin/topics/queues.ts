@@ -12,7 +12,6 @@ export interface QueueSelection {
 /** The start or end of a queue, a store time, or an offset. */
 export type QueuePosition = StartFrom | number;
 
-/** Throws if no queue matches, or if queues on several brokers match. */
 export function requireQueue<Queue extends MessageQueue>(
   topic: string,
   queues: readonly Queue[],

@@ -25,7 +25,6 @@ export interface RatesQuery {
 
 const NO_TRAFFIC: Rates = { perSecond: 0, lastDay: 0 };
 
-/** Returns the rates, busiest topic first. */
 export async function readTopicRates(
   connection: Connection,
   { includeIdle = false, topic: only }: RatesQuery = {},
@@ -55,7 +54,6 @@ export async function readTopicRates(
     );
 }
 
-/** The groups that have an offset in each topic. */
 async function groupsByTopic(masters: Masters): Promise<Map<string, Set<string>>> {
   const offsets = await masters.askAll(({ address }) => masters.direct.consumerOffsets(address));
   const groups = new Map<string, Set<string>>();

@@ -94,7 +94,7 @@ export function byAge(left: HalfMessage, right: HalfMessage): number {
   return left.bornTimestamp - right.bornTimestamp;
 }
 
-/** Visits the messages of a topic, starting at the offset that the broker has stored for itself. */
+/** Visits the messages of a system topic, starting at the offset of `GROUP`. */
 async function scan(
   { direct, inspector }: Connection,
   { address }: BrokerProcess,

@@ -22,7 +22,6 @@ export interface TransactionCount {
   readonly open: number;
   /** Whether reading stopped at a limit, so that more transactions may be open. */
   readonly isCut: boolean;
-  /** Null if none is open. */
   readonly oldestTimestamp: number | null;
   readonly givenUp: number;
 }
@@ -61,7 +60,6 @@ export async function listTransactions(
   return readAll(await lookUpMasters(connection), state);
 }
 
-/** Throws if an id does not match a transaction in the given state. */
 export async function previewTransactionCheck(
   connection: Connection,
   { ids, state }: TransactionCheck,
@@ -113,8 +111,8 @@ function requireTransaction(
 }
 
 /**
- * Leaves out committed transactions. A transaction stays in the list of abandoned transactions even
- * after a later check has committed it. Another check would deliver its message twice.
+ * Leaves out committed transactions. A transaction stays listed as `given up` even after a later check
+ * has committed it. Another check would deliver its message twice.
  */
 async function withoutCommitted(
   masters: Masters,

@@ -20,7 +20,7 @@ export async function changeUsers(
   change: (address: string) => Promise<void>,
   chosen: readonly BrokerProcess[] = masters.all,
 ): Promise<string[]> {
-  // Read the lists first, because the change may end the caller's own access.
+  // Reads each master's list of broker groups first. The change may end the caller's own access.
   const lists = new Map<string, readonly string[]>();
   await Promise.allSettled(
     masters.all.map(async ({ address, brokerName }) =>
@@ -40,7 +40,7 @@ export async function changeUsers(
   const hasEndedAccess = async ({ address, brokerName }: BrokerProcess) =>
     lists.has(brokerName) &&
     (await masters.direct.brokerGroups(address).then(() => false, isDenial));
-  // If the change revoked the caller's own access, a denial shows that the group has copied it.
+  // If the change revoked the caller's access, a master that denies access has copied the change.
   for (const master of chosen.filter(({ brokerName }) => isDenial(failures.get(brokerName)))) {
     const hasCopy = changed && (await hasEndedAccess(changed)) && (await hasEndedAccess(master));
     if (hasCopy) failures.delete(master.brokerName);
@@ -75,7 +75,7 @@ export async function readGroupLists(masters: Masters): Promise<GroupLists> {
   );
 }
 
-/** The masters that neither are in `having` nor share users with a group in `having`. */
+/** The masters that lack a user and cannot copy it. `having` names the broker groups with the user. */
 export function mastersToFill(
   masters: Masters,
   lists: GroupLists,

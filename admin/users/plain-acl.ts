@@ -157,7 +157,6 @@ function mappingOf(value: unknown, place: string): Mapping {
   return isMapping ? (value as Mapping) : refuse(place, 'lines such as "key: value"');
 }
 
-/** Reads a list, and drops its empty entries. */
 function listOf(mapping: Mapping, key: string, place: string): readonly unknown[] {
   const value = mapping[key] || [];
   if (!Array.isArray(value)) refuse(`${key} of ${place}`, 'a list, each entry after a "- "');

@@ -65,7 +65,7 @@ export async function previewImport(masters: Masters, found: FoundUsers): Promis
   return { users, remarks };
 }
 
-/** Throws if a broker group has no master: an import could overwrite users that only it has. */
+/** Throws if a broker group has no master, because an import could overwrite that group's users. */
 export async function requireAllGroups(masters: Masters): Promise<void> {
   const names = await groupsWithoutMaster(masters, await readGroupLists(masters));
   if (names.length === 0) return;
@@ -91,7 +91,7 @@ export async function applyImport(connection: Connection, preview: ImportPreview
   }
 }
 
-/** Returns why a rule is invalid. The whole user is then skipped, or it might gain rights. */
+/** Returns why a rule is invalid. The whole user is then skipped: dropping a rule might add rights. */
 function findProblem({ policies }: StoredUser): string | undefined {
   try {
     rulesOf(policies);
@@ -126,8 +126,8 @@ async function createWhole(
   try {
     await direct.putRules(address, name, policies);
   } catch (error) {
-    // Deletes the user, because the next import would not add its rules. But a deletion reaches all
-    // groups, so a user that existed before is kept.
+    // Deletes the new user, because the next import would not add the missing rules. A user that
+    // already existed in another broker group is kept, because a deletion reaches all broker groups.
     if (exists !== true) await Promise.allSettled([direct.deleteUser(address, name)]);
     throw error;
   }

@@ -79,8 +79,8 @@ export async function listRules(masters: Masters, user?: string): Promise<RuleRo
 }
 
 /**
- * Creates the user only where it is missing, so the call can be repeated after a failure or a
- * scale-out. Broker groups that share their users count as one group.
+ * Creates the user only in the broker groups that lack it, so the call can be repeated after a failure
+ * or a scale-out. Broker groups that share their users count as one group.
  */
 export async function createUser(
   masters: Masters,

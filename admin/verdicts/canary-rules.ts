@@ -46,7 +46,6 @@ export function canaryWarningsOf(canary: Canary | undefined): Warning[] {
   return warnings;
 }
 
-/** Finds setup problems. If a version has no members, that explains the lag of that version. */
 export function findCanarySetup(evidence: Evidence): Cause[] {
   const { canary, members, open } = evidence;
   const divided = dividedQueues(canary);
@@ -68,7 +67,7 @@ export function findCanarySetup(evidence: Evidence): Cause[] {
   return [...causes, ...findLaggingVersion({ ...evidence, open: awaited })];
 }
 
-/** Finds lag that one version causes. Rates and member counts cannot show it: they cover both. */
+/** Finds lag that only one version causes. Rates and member counts cover both versions together. */
 export function findLaggingVersion({ canary, open }: Evidence): Cause[] {
   const divided = dividedQueues(canary);
   const behind = Map.groupBy(open.filter(isBehind), ({ topic }) => topic);

@@ -45,7 +45,7 @@ export function findFailures({ brokers, members, open, queues }: Evidence): Caus
       ? [counted, counted + 60 * sumOf(work, (it) => it.consumedPerSecond)]
       : [stored, Math.max(stored, 60 * sumOf(topics, (it) => it.outPerSecond))];
   const failedRatio = failures / deliveries;
-  // An ordered member stores no retries. If one of its queues is stuck, that verdict is more useful.
+  // An ordered consumer stores no retries. If one of its queues is stuck, report only that.
   const isExplained = stored === 0 && open.length < queues.length;
   const isOften = failures >= FAILURES_MIN && failedRatio >= FAILED_RATIO_MIN;
   if (members.length === 0 || !isOften || isExplained) return [];
@@ -146,7 +146,7 @@ export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
   return [{ kind: 'messagesExpiring', facts, queues: endangered }];
 }
 
-/** The rates of a topic. Prefers the members' counts: brokers count fetches, which run far ahead. */
+/** Prefers the rates that members report. Brokers count fetched messages, not finished ones. */
 export function flowOf({ brokers, members }: Observations, topic: string): Flow {
   const rates = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
   const work = members.map(({ state }) => state?.work.find((it) => it.topic === topic));
@@ -159,7 +159,6 @@ export function flowOf({ brokers, members }: Observations, topic: string): Flow 
   };
 }
 
-/** The topics that have a queue whose lag no earlier rule has explained. */
 function topicsBehind({ open, queues }: Evidence) {
   const byTopic = Map.groupBy(queues, ({ topic }) => topic);
   return [...Map.groupBy(open, ({ topic }) => topic)]
@@ -167,7 +166,7 @@ function topicsBehind({ open, queues }: Evidence) {
     .map(([topic, own]) => ({ topic, open: own, all: byTopic.get(topic) ?? own }));
 }
 
-/** Also checks the group's setting, because a queue has no order lock between two pops. */
+/** Also checks the group's setting, because a queue looks unordered between two pops. */
 function popsInOrder({ brokers }: Evidence, queues: readonly ObservedQueue[]): boolean {
   return (
     brokers.some(({ settings }) => settings?.order) || queues.some(({ pop }) => pop?.isOrdered)

@@ -54,7 +54,6 @@ const RULES: readonly Rule[] = [
 ];
 const KINDS = Object.keys(verdictTexts);
 
-/** Returns the verdicts, most severe first. A group that keeps up without failures has none. */
 export function judgeGroup(observations: Observations): Verdict[] {
   const holders = holdersByQueue(observations.members);
   const lagging = laggingHolders(observations.canary);

@@ -77,7 +77,7 @@ export interface ObservedMember extends GroupMember {
 
 export interface ObservedQueue extends QueueLag {
   readonly offsetMin: number | null;
-  /** Whether the group really committed offset 0 before messages expired. 0 may also mean no offset. */
+  /** True if the group committed offset 0 before messages expired. Brokers also report 0 for none. */
   readonly isAtZero?: boolean;
   /** The offset of the first message that has not been delivered. */
   readonly pullOffset: number;
@@ -95,7 +95,7 @@ export interface Recheck {
   readonly pop: PopQueueState | null;
   readonly holders: readonly Holder[];
   /**
-   * If the group has a tag filter: how many of the first delivered messages match it. The other
+   * If the group has a tag filter: how many of the first delivered messages match the filter. The other
    * messages are skipped, and must not be counted as finished work.
    */
   readonly matching: number | null;
@@ -114,7 +114,6 @@ export function isBehind({ lag, lagMs }: ObservedQueue): boolean {
   return lag > 0 && lagMs !== null && lagMs >= BEHIND_MS;
 }
 
-/** The lag in lite topics, with the age of its oldest message. */
 export function findLiteLagOf({ brokers, timestamp }: Observations) {
   const lite = sumLiteLags(brokers.map((broker) => broker.lite));
   if (lite === undefined) return undefined;
@@ -122,7 +121,6 @@ export function findLiteLagOf({ brokers, timestamp }: Observations) {
   return { ...lite, lagMs: lite.lag === 0 ? 0 : ageMs };
 }
 
-/** The members that report holding each queue. The key is `showQueue(queue)`. */
 export function holdersByQueue(members: readonly ObservedMember[]): Map<string, Holder[]> {
   const all = members.flatMap(({ clientId, state }) =>
     (state?.queues ?? []).filter((it) => !it.isDropped).map((it) => ({ ...it, clientId })),
@@ -149,12 +147,10 @@ export function filterOf({ expression, expressionType }: GroupSubscription): str
   return tags.length === 0 || tags.includes('*') ? '*' : [...new Set(tags)].toSorted().join(' || ');
 }
 
-/** How long the member has been running, or null if it does not report its start time. */
 export function findUptimeMs({ state }: ObservedMember, nowMs: number): number | null {
   return state === null || state.startTimestamp <= 0 ? null : nowMs - state.startTimestamp;
 }
 
-/** Whether a member is known to have started less than `ms` ago. */
 export function hasNewMember(
   { members, timestamp }: Pick<Observations, 'members' | 'timestamp'>,
   ms: number,

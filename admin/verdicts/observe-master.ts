@@ -56,7 +56,7 @@ export async function observeMaster(
     groups.entry(master.address, group),
   ]);
   const started = Map.groupBy(progress.queues, ({ topic }) => topic);
-  // Hides retry topics that the caller may not see. One name can fit another group's retry topic.
+  // Skips retry topics that the caller may not see, because they may belong to another group.
   const subscribed = (members?.subscriptions ?? [])
     .map(({ topic }) => topic)
     .filter((topic) => !isRetryTopic(topic) || connection.isVisible?.(topic) !== false);
@@ -184,7 +184,6 @@ function lagMsOf(
   return times.lagMs > nowMs / 2 ? null : Math.max(0, times.lagMs);
 }
 
-/** Counts the messages that were stored in the retry and dead-letter queues in the last minute. */
 async function readFailures(
   { connection: { direct, runtime }, master }: GroupAtMaster,
   queues: readonly QueueStatus[],

@@ -68,7 +68,7 @@ export async function observeGroup(
     return { at, view: await observeMaster(at, (members) => askMembers(at, members)) };
   });
   const members = await Promise.all(Array.from(asked.values(), ({ answer }) => answer));
-  // Members tell every master their topics. If there are no members, merge the masters' topics.
+  // Members tell every master their topics. Without members, a master may know only some topics.
   const views =
     members.length > 0 ? answers.map(({ view }) => view) : await joinViews(clock, answers, gaps);
   const isMissing = views.every(({ broker }) => broker.settings === null) && members.length === 0;
@@ -107,7 +107,7 @@ async function joinViews(
   return (await Promise.all(joined)).flat();
 }
 
-/** Stacks are requested separately, because they force a proxy to ask its client, which is slow. */
+/** Asks for stack traces separately, because a proxy must get them from its client, which is slow. */
 async function askMember(
   { connection: { inspector }, master, group }: GroupAtMaster,
   { clientId }: GroupMember,

@@ -29,7 +29,6 @@ export interface FirstLook {
   readonly answeredMs: number;
 }
 
-/** Returns all queues. Those that seemed stuck have the field `recheck` set. */
 export async function recheckQueues(
   masters: Masters,
   first: Observations,
@@ -66,7 +65,6 @@ interface Look {
   readonly attempt: Attempt;
 }
 
-/** Returns only the members that answer again. */
 async function askMembersAgain(
   { masters, first: { group, members }, attempt }: Look,
   relays: FirstLook['relays'],

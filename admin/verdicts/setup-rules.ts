@@ -56,7 +56,7 @@ export function mayHideMembers({ brokers }: Evidence): boolean {
   );
 }
 
-/** Finds members with different subscriptions. POP members may differ in topics, but not in filters. */
+/** POP members may subscribe to different topics, but not with different filters. */
 export function findDifferentSubscriptions({ members, queues }: Evidence): Cause[] {
   const subscribers = members.filter((member) => topicsOf(member).length > 0);
   return [...new Set(subscribers.flatMap(topicsOf))].toSorted().flatMap((topic): Cause[] => {
@@ -101,7 +101,7 @@ export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause
   return [{ kind: 'memberSilent', facts, queues, members: silent.map((it) => it.clientId) }];
 }
 
-/** Finds duplicate client ids. Such members take the same queues, and only one of them is queried. */
+/** Members with the same client id take the same queues, and only one of them can be queried. */
 export function findDuplicateIds(evidence: Evidence): Cause[] {
   const members = evidence.members
     .filter(({ isDuplicate, state }) => isDuplicate && state?.mode !== 'pop')

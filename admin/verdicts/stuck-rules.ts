@@ -26,10 +26,10 @@ import {
   sumOf,
 } from './verdict.ts';
 
-/** Minimum number of finished later messages for a message to count as overtaken. */
+/** A message counts as overtaken once at least this many later messages are finished. */
 const OVERTAKEN_MIN = 3;
 const ATTEMPTS_MIN = 3;
-/** A rate covers one minute and is sampled every ten seconds, so it can reach back this far. */
+/** A rate covers one minute and is updated every ten seconds, so it may include events this old. */
 const RATE_SPAN_MS = 70_000;
 
 /** A queue whose only member reported the same first unfinished message in both checks. */
@@ -121,7 +121,6 @@ export function findUnacknowledged(evidence: Evidence): Cause[] {
   return mergeCauses(left.map((one) => poppedCause('messageUnacknowledged', one, evidence)));
 }
 
-/** Finds the `HeldQueue`s, sorted by waiting time, longest first. */
 function heldQueues({ holdersOf, members, open, timestamp }: Evidence): HeldQueue[] {
   const settled = members.filter((it) => (findUptimeMs(it, timestamp) ?? BEHIND_MS) >= BEHIND_MS);
   const states = new Map(settled.map(({ clientId, state }) => [clientId, state]));
@@ -180,7 +179,7 @@ export function isFiltered(members: Evidence['members'], topic: string): boolean
   return subscriptions.some((subscription) => filterOf(subscription) !== '*');
 }
 
-/** Whether the group surely fetched nothing. A new member's rate is still 0, which proves nothing. */
+/** Whether the group surely fetched nothing. Rates prove nothing if a member has just started. */
 function hasFetchedNothing({ brokers, gaps, members, timestamp }: Evidence): boolean {
   const isQuiet = brokers.every(
     ({ recentPops, topics }) => !recentPops && topics.every((it) => it.outPerSecond === 0),

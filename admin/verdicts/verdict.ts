@@ -33,12 +33,10 @@ export function sumOf<T>(all: readonly T[], valueOf: (one: T) => number): number
   return all.reduce((sum, one) => sum + valueOf(one), 0);
 }
 
-/** Sorts the queue with the longest wait first. */
 export function byWait(left: ObservedQueue, right: ObservedQueue): number {
   return (right.lagMs ?? 0) - (left.lagMs ?? 0);
 }
 
-/** The total lag of the queues, and the queue with the longest wait. */
 export function lagFacts(queues: readonly ObservedQueue[]): Facts {
   const [oldest] = queues.filter(({ lag }) => lag > 0).toSorted(byWait);
   return {

@@ -304,7 +304,7 @@ export class Admin implements AsyncDisposable {
     return this.close();
   }
 
-  /** Changes one server after another, and stops at the first failure. Returns `addresses`. */
+  /** Changes one server after another, and stops at the first failure. */
   async #inTurn(addresses: string[], change: (server: Server) => Promise<void>): Promise<string[]> {
     for (const address of addresses) await change(this.#servers.at(address));
     return addresses;
@@ -355,7 +355,6 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** The masters of a cluster, or of all clusters if none is named. */
   async #masters(cluster?: string): Promise<string[]> {
     const { atOtherSite, brokers, clusters } = await this.clusterInfo();
     const all = [...brokers.values()];

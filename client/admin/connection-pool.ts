@@ -29,7 +29,6 @@ export class ConnectionPool implements Link {
   readonly clock: Clock;
   readonly #remoting: RemotingClient;
   readonly #connectionsMax: number;
-  /** Number of running calls by address. */
   readonly #running = new Map<string, number>();
   /** The addresses without a running call, least recently used first. */
   readonly #idle = new Set<string>();

@@ -143,7 +143,7 @@ function clientWith<C extends object>(calls: C): ClientWith<C> {
   return Client as unknown as ClientWith<C>;
 }
 
-/** Turns the functions in `calls` into methods. They use `client`, or else `this` (for prototypes). */
+/** Turns `calls` into methods. The methods use `client`, or `this` if `client` is left out. */
 function methodsOf<C extends object>(calls: C, client?: PoolClient): Methods<C> {
   const all = Object.entries(calls as Record<string, (...args: unknown[]) => unknown>);
   const methods = all.map(([name, call]) => {
@@ -155,7 +155,7 @@ function methodsOf<C extends object>(calls: C, client?: PoolClient): Methods<C> 
   return Object.fromEntries(methods) as Methods<C>;
 }
 
-/** Checks the types, because the last object may be settings, which have any keys but only strings. */
+/** Checks the value types, because the last object may be a map of settings with the same keys. */
 function limitsIn(args: readonly unknown[]): CallOptions {
   const { signal, timeoutMs }: CallOptions = args.findLast((one) => typeof one === 'object') ?? {};
   return {

@@ -4,7 +4,7 @@ import type { ForcedElection } from '../../protocol/bodies/mod.ts';
 export interface ElectionLoss {
   /** Number of confirmed bytes that the new master lacks, as far as the controllers know. */
   readonly lostBytes: number;
-  /** Ids of stopped brokers that had every confirmed record. They may have confirmed more records. */
+  /** Ids of stopped brokers with a complete log. They may have confirmed records beyond `lostBytes`. */
   readonly unknown: readonly number[];
 }
 

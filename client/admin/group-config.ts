@@ -28,7 +28,7 @@ export function withAttributes(group: GroupConfig, changes: AttributeChanges = {
   const attributes = new Map(group.attributes);
   for (const [name, value] of Object.entries(changes)) {
     if (value !== undefined) attributes.set(name, value);
-    // Removes only existing attributes: a broker refuses to remove one that a new group lacks.
+    // Removes only existing attributes, because a broker refuses a removal when it creates a group.
     else if (attributes.delete(name)) attributes.set(`-${name}`, '');
   }
   return { ...group, attributes };

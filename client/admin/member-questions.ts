@@ -1,7 +1,7 @@
 /**
- * Sends each client only one request at a time. A Java client answers on the threads that also receive
- * its own responses (one per core), and may call its broker while it answers. So as many concurrent
- * requests as the client has cores block it for seconds. A Java broker also uses one of its 16 admin
+ * Sends each client only one request at a time. A Java client has one thread per core that both answers
+ * requests and receives responses. While it answers, it may call its broker. So if every thread is
+ * answering a request, the client is blocked for seconds. A Java broker also uses one of its 16 admin
  * threads for each open request.
  *
  * Bound: if the same request is already open, it is not sent again, and both callers share the answer.

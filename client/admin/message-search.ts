@@ -159,7 +159,6 @@ export class MessageSearch implements AsyncDisposable {
     return this.close();
   }
 
-  /** A broker group is skipped if `fieldsFor` returns undefined for it. */
   async #query(
     query: KeyQuery,
     fieldsFor: (brokerName: string) => SearchFields | undefined,
@@ -193,7 +192,6 @@ export class MessageSearch implements AsyncDisposable {
     return undefined;
   }
 
-  /** Reads the message at the log offset, and returns it only if it has the wanted id. */
   async #view(
     { address, brokerName }: ListedBroker,
     { id, logOffset }: SearchTarget,

@@ -22,7 +22,7 @@ import type { Clock } from '../../runtime/mod.ts';
 import type { BodyOptions } from '../messages/message.ts';
 import type { Session } from '../session/session.ts';
 
-/** If several kinds of servers answer a request, the row from the last table applies. */
+/** If several of these tables have a request with the same name, the row of the last table applies. */
 type Rows = Omit<typeof brokerRequests, keyof typeof controllerRequests> &
   Omit<typeof nameServerRequests, keyof typeof controllerRequests> &
   typeof controllerRequests;
@@ -74,7 +74,6 @@ export class Server {
     return { ...reply, read } as Answer<N>;
   }
 
-  /** Like `send`, but returns only the decoded body. */
   async ask<N extends Name>(name: N, ...request: Request<N>): Promise<Body<N>> {
     return (await this.send(name, ...request)).read();
   }

@@ -14,7 +14,7 @@ import type { Server } from './server.ts';
 
 /** A page of this size has about 4 MiB. */
 const ENTRIES_PER_PAGE = 10_000;
-/** Lower, because one entry contains the offsets of all queues of a topic. */
+/** Smaller than `ENTRIES_PER_PAGE`, because one entry has the offsets of all queues of a topic. */
 const OFFSETS_PER_PAGE = 2000;
 /** A page of this size has at most 13 MiB. */
 const NAMES_PER_PAGE = 50_000;
@@ -35,7 +35,6 @@ interface Page<V> {
   readonly dataVersion?: DataVersion;
 }
 
-/** The settings of all topics by name, and the names of the static ones. */
 export async function readTopics(broker: Server) {
   const staticTopics = new Set<string>();
   const configs = await readPages(ENTRIES_PER_PAGE, async ({ first, count, dataVersion }) => {
@@ -66,7 +65,6 @@ export async function readGroups(broker: Server, what = 'list the groups of a br
   return { subscriptionGroupTable: configs, forbiddenTable };
 }
 
-/** Reads all consumer offsets, by `topic@group` and queue id. */
 export function readOffsets(broker: Server): Promise<Map<string, ReadonlyMap<number, number>>> {
   const what = 'read the offsets of a broker';
   return readPages(OFFSETS_PER_PAGE, async ({ first, count }) => {

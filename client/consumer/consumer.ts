@@ -63,7 +63,7 @@ export class Consumer extends BaseConsumer {
   /** Handlers wait for this promise, because they often use the consumer that `start` returns. */
   readonly #started = Promise.withResolvers<void>();
   readonly #rebalancer: Rebalancer;
-  /** The offsets of a broadcasting member. The default store is a map with one entry per queue. */
+  /** The offsets of a broadcasting member; undefined for other members. */
   readonly #ownOffsets: OffsetStore | undefined;
   readonly #end = new AbortController();
   readonly #timers: readonly Timer[];

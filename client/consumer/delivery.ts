@@ -62,7 +62,7 @@ function deliver(
   );
 }
 
-/** Sends a failed message back to the broker. While that fails, the handler gets the message again. */
+/** Sends a failed message back to the broker. If that is not possible, calls the handler again. */
 async function redeliver(
   member: Member,
   failed: ReceivedMessage,

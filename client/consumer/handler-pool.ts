@@ -20,7 +20,6 @@ interface Job<T> {
 }
 
 export class HandlerPool<T> {
-  /** The jobs that still have messages to start. */
   readonly #jobs: Job<T>[] = [];
   #free: number;
 

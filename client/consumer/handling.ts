@@ -22,7 +22,6 @@ export class Handling {
   readonly concurrency: number;
   readonly retriesMax: number;
   readonly pool: HandlerPool<ReceivedMessage>;
-  /** Undefined if the application has a handler. */
   readonly inbox: Inbox | undefined;
   /** Calls the application directly, without waiting for room in the pool. */
   readonly call: MessageHandler;
@@ -49,7 +48,6 @@ export class Handling {
     else this.call = (one, signal) => tracing.process(one, group, () => onMessage(one, signal));
   }
 
-  /** Calls the application once, when the pool has room. */
   async attempt(message: ReceivedMessage, hold: Hold): Promise<Outcome> {
     const { signal } = hold;
     const isOver = (): boolean => signal.aborted || !hold.isHeld;

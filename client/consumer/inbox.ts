@@ -12,7 +12,7 @@ import type { ReceivedMessage } from '../messages/message.ts';
 import type { OpenSpan } from '../messages/tracing.ts';
 import { abortable } from '../session/abortable.ts';
 
-/** How long a loop may keep a message that must be given up. The loop may be waiting for `close`. */
+/** How long a loop may keep a message after its signal is aborted. The loop may be awaiting `close`. */
 const GRACE_MS = 10_000;
 
 /** The error of `offer` if the signal is aborted before a loop has finished the message. */
@@ -42,7 +42,6 @@ export class Inbox {
   #waiting: Entry[] = [];
   /** The messages that loops are processing. */
   readonly #open = new Map<ReceivedMessage, Entry>();
-  /** Callbacks that wake the loops that wait for a message. */
   readonly #wakers = new Set<() => void>();
   /** The signals that already have a listener. Many messages share one signal. */
   readonly #watched = new WeakSet<AbortSignal>();
@@ -86,7 +85,7 @@ export class Inbox {
     }
   }
 
-  /** Finishes a message; as failed if `error` is given. Does nothing if no loop has the message. */
+  /** Finishes a message, as failed if `error` is given. Does nothing if no loop has the message. */
   finish(message: ReceivedMessage, error?: Error): void {
     const entry = this.#take(message, error);
     if (error === undefined) entry?.end.resolve();

@@ -107,13 +107,12 @@ export class Member {
     await this.session.close();
   }
 
-  /** Passes an expected error to the application. */
   readonly report = (error: unknown): void => {
     if (error instanceof AssertionError) throw error;
     if (error instanceof Error) this.#options.onError?.(error);
   };
 
-  /** Logs lasting errors. A missing right or a bad setting would otherwise look like an empty topic. */
+  /** Logs errors that retries cannot fix, such as a missing right. They look like an empty topic. */
   readonly warnIfLasting = (error: unknown): void => {
     if (isLasting(error)) this.#warning.raise({ group: this.group, problem: error.message });
   };
@@ -141,7 +140,6 @@ export class Member {
     }
   }
 
-  /** Runs `run`, inside an OpenTelemetry span if tracing is on. */
   settle<T>(how: Settlement, message: ReceivedMessage, run: () => Promise<T>): Promise<T> {
     return this.session.tracing?.settle(how, message, this.group, run) ?? run();
   }

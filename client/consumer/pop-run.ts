@@ -38,7 +38,7 @@ export class PopRun implements Hold {
   readonly #parts: PopRunParts;
   readonly #end = new AbortController();
 
-  /** `former` is an earlier run of the same queue or lite topic. */
+  /** `former` is an earlier run of the same queue or lite topic. This run starts when it has ended. */
   constructor(parts: PopRunParts, receipts: readonly Receipt[], former: PopRun | undefined) {
     this.#parts = parts;
     this.receipts = receipts;
@@ -83,7 +83,7 @@ export class PopRun implements Hold {
     return this.#settle('nack', receipt, () => receipt.giveBack(delayMs, false));
   }
 
-  /** Sends an ack or nack, and retries until the invisible time ends: handles survive a failover. */
+  /** Sends an ack or nack, and retries until the invisible time ends. Handles survive a failover. */
   async #settle(how: 'ack' | 'nack', receipt: Receipt, ask: () => Promise<void>): Promise<boolean> {
     const { member } = this.#parts;
     for (;;) {

@@ -34,7 +34,7 @@ export function readPopped({ topic, brokerName }: Place, { body, header }: PopAn
     const { properties, queueId, queueOffset: offset } = stored;
     const retry = retryFlagOf(stored.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // Uses the handle in the properties (retries have one), unless it is from an earlier pop.
+    // A retried message has its handle in a property. Ignore that handle if it is from an earlier pop.
     const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle =
       brought?.popMs === pop.popMs ? brought : { ...pop, startOffset, retry, queueId, offset };

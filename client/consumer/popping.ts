@@ -48,7 +48,6 @@ export interface PopCall {
   readonly place: Place;
   readonly subscription: Subscription;
   readonly messagesMax: number;
-  /** The fields that all pops have. */
   readonly header: {
     readonly consumerGroup: string;
     readonly topic: string;
@@ -125,7 +124,7 @@ export class Popping {
     await receipt.extend(invisibleMs);
   }
 
-  /** Gives up the messages of a lite topic. */
+  /** Gives up the messages of the lite topic `lane`. */
   interrupt(lane: string, reason: string): void {
     for (const { lanes } of this.#sources.values()) lanes.get(lane)?.interrupt(reason);
   }
@@ -256,7 +255,6 @@ export class Popping {
     }
   }
 
-  /** Renews an invisible time when half of it has passed, and ends runs whose time has run out. */
   #watch(): void {
     for (const run of this.#runs()) {
       if (!run.isHeld) run.interrupt('The invisible time has ended');
@@ -271,7 +269,6 @@ export class Popping {
   }
 }
 
-/** The readable broker groups of the topic, according to the last known route. */
 export function brokerNamesOf({ session }: Member, topic: string): Set<string> {
   const route = session.routes.peek(topic);
   return new Set(route && subscribeQueues(route).map(({ brokerName }) => brokerName));

@@ -41,7 +41,6 @@ export class Progress {
     while (this.#early.size > 0 && this.#early.delete(this.offset)) this.#first++;
   }
 
-  /** Jumps to `offset`. Used if the broker does not have the current offset. */
   moveTo(offset: number): void {
     this.begin([], offset);
   }

@@ -16,7 +16,6 @@ export const EMPTY_POPS = [
   responseCodes.POLLING_FULL,
   responseCodes.PULL_NOT_FOUND,
 ];
-/** The pause after a pull that failed. */
 const RETRY_MS = 1000;
 const STANDBY_MS = 100;
 

@@ -41,7 +41,7 @@ import { type StartPlace, wire } from './start-place.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
-/** Large pulls are used only below this time per message. Otherwise they only delay other queues. */
+/** Pulls are large only if a message takes less time than this. Otherwise they delay other queues. */
 const FAST_MESSAGE_MS = 0.25;
 
 const { PULL_MESSAGE, QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET } = brokerRequests;
@@ -63,10 +63,9 @@ export interface QueueConsumerParts {
   readonly queue: MessageQueue;
   readonly subscription: Subscription;
   readonly startPlace: StartPlace;
-  /** The first pull waits for this promise. */
   readonly started: Promise<void>;
   readonly batchMessages: number | undefined;
-  /** A broadcasting member's offsets. On the broker, members would overwrite each other's offsets. */
+  /** Set for a broadcasting member. On the broker, members would overwrite each other's offsets. */
   readonly ownOffsets: OffsetStore | undefined;
   readonly lock: QueueLock | undefined;
   /** Resolves when every message is done, or was abandoned because the signal was aborted. */
@@ -85,7 +84,6 @@ export class QueueConsumer {
   #lastPullTimestamp = 0;
   #lastConsumeTimestamp = 0;
   #brokerId = MASTER_ID;
-  /** Whether to use large pulls: the last pull was full and fast, and `batchMessages` is not set. */
   #isFast = false;
 
   constructor(parts: QueueConsumerParts) {
@@ -190,7 +188,7 @@ export class QueueConsumer {
     }
     const { subscription, queue, deliver, session } = this.#parts;
     const { clock } = session.runtime;
-    // Restarts the idle time, so that it measures how long the first message takes.
+    // Resets the timestamp, so that the wait for this pull does not look like a hanging handler.
     this.#lastConsumeTimestamp = clock.wallMs();
     const pulledFrom = progress.offset;
     const messages = decodeMessages(body, queue.brokerName)
@@ -243,7 +241,6 @@ export class QueueConsumer {
     });
   }
 
-  /** The group's committed offset or, if there is none, the offset where the group should begin. */
   async #startOffset(): Promise<number> {
     const { session, group, queue, ownOffsets } = this.#parts;
     const address = await this.#requireReplica();

@@ -43,7 +43,6 @@ export class QueueLock implements Hold {
   #timers: readonly Timer[] = [];
   #renewing: Promise<void> | undefined;
 
-  /** `closed` is aborted when the consumer is closed. */
   constructor(member: Member, queue: MessageQueue, closed: AbortSignal) {
     this.#closed = closed;
     this.#member = member;
@@ -94,7 +93,7 @@ export class QueueLock implements Hold {
     }
   }
 
-  /** Requests the lock. Returns undefined if another member has it. */
+  /** Returns undefined if another member has the lock. */
   async #ask(): Promise<Grant | undefined> {
     const { session } = this.#member;
     const address = await this.#member.requireMaster(this.#queue);
@@ -129,8 +128,7 @@ export class QueueLock implements Hold {
     try {
       const grant = await this.#ask();
       if (this.#grant !== former) return;
-      // If the master has changed, another member may have held the lock meanwhile, so it counts as
-      // lost.
+      // After a change of master the lock counts as lost: another member may have held it meanwhile.
       if (grant?.address === former.address && this.isHeld) this.#keep(grant);
       else this.#lose();
     } catch (error) {

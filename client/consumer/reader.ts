@@ -135,7 +135,7 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     if (this.#end.signal.aborted) return;
     place.settle();
     for (const [at, queue] of queues.entries()) this.#add(queue, place, offsets[at]);
-    // Later queues use the same start position, since a broker that was down may have old messages.
+    // Queues found later use the same start position: a broker that was down may have old messages.
     this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
       void this.#queues().then((later = []) => {
         for (const queue of later) this.#add(queue, place, undefined);
@@ -173,7 +173,6 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
     return place.offsetIn(queue, await this.#requireBroker(queue));
   }
 
-  /** Pulls once, and returns the offset for the next pull. */
   async #pullOnce(queue: MessageQueue, offset: number): Promise<number> {
     const { signal } = this.#end;
     const address = await this.#requireBroker(queue);

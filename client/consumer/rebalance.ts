@@ -22,7 +22,6 @@ export interface RebalancerParts {
   readonly session: Session;
   readonly group: string;
   readonly subscriptions: readonly Subscription[];
-  /** Whether this member consumes every queue, regardless of other members. */
   readonly isBroadcasting: boolean;
   /** Once this signal is aborted, no rebalance and no queue is started. */
   readonly signal: AbortSignal;
@@ -76,7 +75,7 @@ export class Rebalancer {
     }
   }
 
-  /** This member's queues of a topic. Undefined if that is unknown, so the assignment should stay. */
+  /** This member's queues of a topic. Undefined if the topic has no route: the assignment then stays. */
   async #findShare(topic: string): Promise<MessageQueue[] | undefined> {
     const { isBroadcasting, session } = this.#parts;
     const route = await session.routes.find(topic);
@@ -92,7 +91,7 @@ export class Rebalancer {
     return averageShare(queues, members, session.clientId);
   }
 
-  /** Asks a random broker of the topic for the ids of the group's members. Empty if it refuses. */
+  /** Returns the client ids of the group's members, or an empty list if the broker refuses. */
   async #listMembers({ brokers }: TopicRoute): Promise<string[]> {
     const { group, session } = this.#parts;
     const addresses = brokers.flatMap((broker) => [...broker.addresses.values()]);

@@ -56,13 +56,12 @@ export class Receipt {
     });
   }
 
-  /** Has the message delivered again after `delayMs`. If `suspend` is set, that counts as no retry. */
+  /** Makes the broker redeliver after `delayMs`. If `suspend` is set, no retry is counted. */
   giveBack(delayMs: number, suspend: boolean): Promise<void> {
     this.isSettled = true;
     return this.#turns.run(() => this.#change(delayMs, suspend));
   }
 
-  /** Keeps the message invisible for `invisibleMs` from now. */
   async extend(invisibleMs: number): Promise<void> {
     this.#extensions++;
     try {

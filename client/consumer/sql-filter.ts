@@ -50,7 +50,6 @@ export async function requireUsableFilter(
   await Promise.all(checks);
 }
 
-/** Warns when pulls are refused because of their filter, at most once a minute. */
 export class FilterWarning {
   readonly #runtime: Runtime;
   readonly #subscription: Subscription;

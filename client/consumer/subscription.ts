@@ -14,7 +14,6 @@ export type StartFrom = 'last' | 'first' | Date;
 export interface Subscription {
   readonly topic: string;
   readonly type: 'TAG' | 'SQL92';
-  /** `*`, `TagA || TagB`, or SQL92. */
   readonly expression: string;
   /** Empty if every tag is wanted, or if the filter is SQL92, which only brokers evaluate. */
   readonly tags: ReadonlySet<string>;
@@ -52,7 +51,6 @@ export function wants({ tags }: Subscription, tag: string | undefined): boolean 
   return tags.size === 0 || (tag !== undefined && tags.has(tag));
 }
 
-/** Converts the subscription to its form in a heartbeat. */
 export function subscriptionData(subscription: Subscription): SubscriptionData {
   const { topic, type, expression, tags, version } = subscription;
   return {

@@ -22,7 +22,6 @@ import {
 import { formatAddress } from '../../runtime/mod.ts';
 import type { BodyOptions, ReceivedMessage, ReceivedReply } from './message.ts';
 
-/** Decodes the messages of a pull answer, unpacks batches, and decompresses the bodies. */
 export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
   return new AnswerDecoder(brokerName, true).decode(body);
 }
@@ -67,7 +66,7 @@ class AnswerDecoder {
   readonly #brokerName: string;
   readonly #decompresses: boolean;
   readonly #record = new RecordView();
-  /** The values of the previous record. */
+  /** The topic and hosts of the previous record. */
   #topic = '';
   #born: ShownHost | undefined;
   #store: ShownHost | undefined;

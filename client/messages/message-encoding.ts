@@ -29,7 +29,6 @@ export interface EncodedMessage {
 }
 
 export interface EncodingOptions {
-  /** Generates ids for messages that have none. */
   readonly keys: UniqueKeys;
   /** Whether to ask brokers to store the message only once, even if it is sent several times. */
   readonly isIdempotent: boolean;
@@ -58,7 +57,6 @@ export function encodeMessage(
   return { body, properties, messageId };
 }
 
-/** The application's own properties, and its message group. */
 function givenProperties({ topic, messageGroup, properties }: OutgoingMessage): string {
   if (properties === undefined && messageGroup === undefined) return '';
   const all = new Map(Object.entries(properties ?? {}));
@@ -83,7 +81,6 @@ export function hasDelay({ delayLevel, delayMs, deliverAt }: OutgoingMessage): b
   return delayLevel !== undefined || delayMs !== undefined || deliverAt !== undefined;
 }
 
-/** The encoded delay property, or an empty string if the message has no delay. */
 function delayProperty(message: OutgoingMessage): string {
   if (!hasDelay(message)) return '';
   const { topic, delayLevel, delayMs, deliverAt } = message;

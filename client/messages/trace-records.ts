@@ -104,7 +104,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
       messageId: id,
       storeHost: host,
       costMs: Number(cost),
-      // The offset id, which comes before this field, may be missing.
+      // Older clients leave out the offset id, which comes before the success flag.
       isSuccess: (rest[1] ?? rest[0]) !== 'false',
     }),
   },

@@ -30,7 +30,6 @@ interface Waiting {
 export class AutoBatch {
   readonly #clock: Clock;
   readonly #sender: Sender;
-  /** The messages that wait to be sent, by topic. */
   readonly #waiting = new Map<string, Waiting[]>();
   #refusedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -57,7 +56,7 @@ export class AutoBatch {
     for (const topic of this.#waiting.keys()) this.flush(topic);
   }
 
-  /** Sends the topic's waiting messages, in one batch per queue. The sender rotates the queues. */
+  /** Sends the topic's waiting messages in as many batches as the topic has queues. */
   flush(topic: string): void {
     const waiting = this.#waiting.get(topic);
     if (waiting === undefined) return;
@@ -99,7 +98,7 @@ function hasOptions({ queue, signal, timeoutMs }: SendOptions): boolean {
   return queue !== undefined || signal !== undefined || timeoutMs !== undefined;
 }
 
-/** Whether the message can be batched: brokers and proxies treat it as if it were sent alone. */
+/** Whether the message can be batched without changing how brokers and proxies treat it. */
 function isPlain(message: OutgoingMessage, payload: SendPayload): boolean {
   const { flag, givenId, properties, sysFlag, topic } = payload;
   if (sysFlag !== 0 || flag !== (flag | 0) || givenId !== undefined) return false;

@@ -14,9 +14,7 @@ const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 1_000;
 
 export interface BrokerProbe {
-  /** Whether any route contains the broker at `address`. */
   isWanted(address: string): boolean;
-  /** Sends a probe request to the broker, and returns whether it answers. */
   answers(address: string): Promise<boolean>;
 }
 
@@ -45,7 +43,6 @@ export class BrokerFaults {
     return open !== undefined && this.#clock.monotonicMs() - open.lastAnswerMs > SILENCE_MS;
   }
 
-  /** Resolves and rejects like `call`, and records whether the broker answered. */
   async trackCall<T>(address: string, call: Promise<T>): Promise<T> {
     const open = this.#openCalls.get(address) ?? {
       count: 0,

@@ -23,7 +23,7 @@ export class BrokerPin {
   noteRoute(route: TopicRoute, liteRoutes: LiteRoutes): void {
     const { givenId, liteTopic } = this.#payload;
     if (liteTopic !== undefined) this.brokerName ??= liteRoutes.brokerFor(route, liteTopic);
-    // A given id always maps to the same group, because the application may have sent it before.
+    // An id from the application always maps to the same group, because it may have been sent before.
     if (this.isIdempotent && givenId !== undefined) this.brokerName ??= brokerForId(route, givenId);
   }
 

@@ -26,7 +26,6 @@ export interface SendPayload {
   readonly isRequest?: boolean;
 }
 
-/** Throws a `Failure` if no broker would accept the message. */
 export function payloadOf(message: OutgoingMessage, options: EncodingOptions): SendPayload {
   const { body, messageId, properties } = encodeMessage(message, options);
   const { topic, flag = 0, liteTopic, messageId: givenId } = message;
@@ -65,7 +64,6 @@ export function joinPayloads(
   };
 }
 
-/** Throws a `Failure` if the messages cannot form one batch. */
 export function batchPayloadOf(
   messages: readonly OutgoingMessage[],
   options: EncodingOptions,

@@ -79,7 +79,7 @@ export class SendRetries {
   }
 }
 
-/** Whether a broker may have stored the message although its answer did not come. */
+/** Whether a broker may have stored the message, although no answer arrived. */
 export function mayBeStored(error: unknown): boolean {
   return error instanceof NetworkError && !isUnsent(error);
 }

@@ -87,7 +87,6 @@ export class Sender {
   readonly #queuesByRoute = new WeakMap<TopicRoute, readonly MessageQueue[]>();
   #running = 0;
 
-  /** `isIdempotent` says whether a broker group recognizes a message that is sent again. */
   constructor(session: Session, options: SenderOptions, isIdempotent: boolean) {
     const { group, sendTimeoutMs = 3000, triesMax = 3 } = options;
     const { clock, random } = session.runtime;
@@ -108,7 +107,6 @@ export class Sender {
     return this.#running;
   }
 
-  /** The number of queues in the last known route; 0 if there is no route. */
   countQueues(topic: string): number {
     const route = this.#session.routes.peek(topic);
     return route === undefined ? 0 : this.#queuesOf(route).length;
@@ -124,7 +122,6 @@ export class Sender {
     throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
   }
 
-  /** The address of the master that has `queue`, according to the last known route. */
   async requireMasterOf(queue: MessageQueue): Promise<string> {
     return this.#requireMaster(await this.#route(queue.topic), queue);
   }
@@ -264,7 +261,6 @@ export class Sender {
     return queues;
   }
 
-  /** If `pin` is set, only that broker group may get the message. */
   #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
     const all = this.#queuesOf(route);
     const queues = pin === undefined ? all : all.filter(({ brokerName }) => brokerName === pin);
@@ -276,7 +272,6 @@ export class Sender {
     throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
   }
 
-  /** Whether another broker, not tried yet, is likely to take the message. */
   #hasAnother(route: TopicRoute, tried: ReadonlySet<string>): boolean {
     const faulty = this.#faultyIn(route);
     return this.#queuesOf(route).some(

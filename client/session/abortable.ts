@@ -17,7 +17,6 @@ export function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined):
   });
 }
 
-/** Runs `begin`, and closes the client if that fails or is aborted. */
 export async function started<T extends { close(): Promise<void> }>(
   client: T,
   { signal }: StartOptions,

@@ -38,7 +38,6 @@ export interface ClientOptions {
   readonly tracing?: OpenTelemetry | undefined;
 }
 
-/** Builds the client id. Throws a `Failure` if the label is invalid. */
 export function clientIdOf(host: string, instanceName: string, label: string | undefined): string {
   if (label === undefined) return `${host}@${instanceName}`;
   if (/^[\w.-]{1,64}$/.test(label)) return `${host}@${instanceName}@${label}`;
@@ -48,7 +47,6 @@ export function clientIdOf(host: string, instanceName: string, label: string | u
   );
 }
 
-/** The addresses as `host:port`. Throws a `Failure` that shows the first invalid one. */
 export function nameServerList({ nameServers }: Pick<ClientOptions, 'nameServers'>): string[] {
   const given = typeof nameServers === 'string' ? splitAddresses(nameServers) : nameServers;
   const texts = given.map((item) => (typeof item === 'string' ? item.trim() : formatAddress(item)));

@@ -10,13 +10,12 @@ import { mastersOf } from './route.ts';
 import type { Session } from './session.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** The check interval. A check sends nothing if all topics exist and all masters know the producer. */
+/** How often registrations are checked. Nothing is sent if all routes and masters are up to date. */
 const LOOK_MS = 1000;
 
 export class Registration {
   readonly #session: Session;
   readonly #topics: Set<string>;
-  /** The connections that a heartbeat was sent on. */
   readonly #greeted = new WeakSet<ClientConnection>();
   #timer: Timer | undefined;
   #isClosed = false;
@@ -32,7 +31,6 @@ export class Registration {
     this.#keepLooking();
   }
 
-  /** Registers for one more topic, without waiting for the result. */
   add(topic: string): void {
     if (this.#topics.has(topic)) return;
     this.#topics.add(topic);

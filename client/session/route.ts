@@ -70,7 +70,7 @@ export function publishQueues(route: TopicRoute): MessageQueue[] {
     .flatMap((data) => queuesOf(topic, data, data.writeQueues));
 }
 
-/** The broker group for a message id. The result is stable while the topic's groups stay the same. */
+/** The broker group for a message id. It stays the same while the topic has the same broker groups. */
 export function brokerForId({ queues }: TopicRoute, id: string): string | undefined {
   const names = byBrokerName(queues.filter(isWritable)).map(({ brokerName }) => brokerName);
   const bytes = Buffer.from(id);
@@ -89,7 +89,6 @@ export function queueForKey(route: TopicRoute, key: string): MessageQueue | unde
   return queues[queueIndexOf(key, queues.length)];
 }
 
-/** Finds a writable broker group that has no master. */
 export function findGroupWithoutMaster(route: TopicRoute): string | undefined {
   return route.queues.find((data) => {
     return isWritable(data) && findMaster(route, data.brokerName) === undefined;
@@ -122,7 +121,6 @@ export function mastersOf(brokers: Iterable<BrokerRoute>): string[] {
   return [...brokers].flatMap(({ addresses }) => addresses.get(MASTER_ID) ?? []);
 }
 
-/** The replica with `brokerId`; otherwise the master; otherwise any replica. */
 export function findReplica(
   route: TopicRoute,
   brokerName: string,

@@ -37,7 +37,6 @@ export class Routes {
     return this.#routes.get(topic) ?? this.refresh(topic);
   }
 
-  /** Returns the last known route, without a lookup. */
   peek(topic: string): TopicRoute | undefined {
     return this.#routes.get(topic);
   }
@@ -51,7 +50,6 @@ export class Routes {
     return lookup;
   }
 
-  /** Refreshes all routes that contain the broker at `address`. */
   refreshAllWith(address: string): void {
     for (const [topic, { brokers }] of this.#routes) {
       const isIn = brokers.some(({ addresses }) => [...addresses.values()].includes(address));

@@ -102,7 +102,6 @@ export class Session {
     await Promise.allSettled(addresses.map((address) => this.heartbeatTo(address)));
   }
 
-  /** Sends a heartbeat to one broker; rejects if that fails. */
   async heartbeatTo(address: string): Promise<void> {
     const request = { header: {}, ...this.#heartbeatData()?.request, what: 'send a heartbeat' };
     const connection = await this.remoting.connect(address);
@@ -141,7 +140,6 @@ export class Session {
     return this.remoting.request(address, row, request);
   }
 
-  /** Runs `send`, inside an OpenTelemetry span if tracing is on. */
   sendTraced<T>(
     messages: readonly OutgoingMessage[],
     send: (stamp: Stamp) => Promise<T>,
@@ -162,12 +160,10 @@ export class Session {
     }
   }
 
-  /** Whether a route in use has a broker at `address`. */
   isInUse(address: string): boolean {
     return this.#brokers(true).has(address);
   }
 
-  /** Tells every broker in use that this client leaves the groups in `leaving`. */
   async leave(leaving: { readonly producerGroup?: string; readonly consumerGroup?: string }) {
     const header = { clientID: this.clientId, ...leaving };
     const connected = new Set(this.remoting.connected);
@@ -188,7 +184,6 @@ export class Session {
     await this.remoting.close();
   }
 
-  /** The content of a heartbeat; undefined for clients that are in no group. */
   #heartbeatData() {
     if (this.#parts.membership === undefined) return undefined;
     const content = {

@@ -28,7 +28,7 @@ export function withTls(runtime: Runtime, options: TlsOptions): Runtime {
   return overTls(runtime, clientTls(options, runtime));
 }
 
-/** A `Runtime` whose clients sign their requests, unless their options name other credentials. */
+/** Returns a `Runtime` whose clients sign with `credentials`, unless their options name others. */
 export function withCredentials(runtime: Runtime, credentials: ClientCredentials): Runtime {
   return signing(runtime, credentials);
 }

@@ -50,7 +50,7 @@ export class Checks {
   readonly #options: CheckOptions;
   readonly #isRunningHere: (messageId: string) => boolean;
   readonly #slots = new Semaphore(RUNNING_MAX);
-  /** The newest check for each message id. Each check refers to a new copy that replaces the last. */
+  /** The newest check by message id. A broker stores a new copy for each check; only the last counts. */
   readonly #pending = new Map<string, Check>();
   readonly #calls = new Set<AbortController>();
   #pendingBytes = 0;
@@ -67,7 +67,6 @@ export class Checks {
     this.#isRunningHere = isRunningHere;
   }
 
-  /** Handles a request from a broker. Returns false if it is not a transaction check. */
   onRequest(command: Command, connection: ClientConnection): boolean {
     if (command.code !== CHECK_TRANSACTION_STATE.code) return false;
     this.#take(command, connection).catch((error: unknown) => {
@@ -102,7 +101,9 @@ export class Checks {
     if (newest !== undefined) this.#answer(newest, message, decision);
   }
 
-  /** False for a running or foreign transaction. The checker would not find it, and might roll back. */
+  /**
+   * False if the transaction still runs, or has another topic or group. A checker might roll it back.
+   */
   #mayDecide({ topic, messageId, properties }: ReceivedMessage): boolean {
     const { log } = this.#runtime;
     const { group, topics } = this.#options;
@@ -154,8 +155,7 @@ export class Checks {
   #answer({ header, connection }: Check, message: ReceivedMessage, decision: Decision): void {
     if (decision === 'unknown') return;
     const fields = END_TRANSACTION.request.encode({
-      // Sends the real topic, not the check's half topic, because the user has rights only on the
-      // former.
+      // Sends the real topic, because the user has no rights on the half topic that the check names.
       topic: message.topic,
       producerGroup: this.#options.group,
       tranStateTableOffset: header.tranStateTableOffset,

@@ -12,7 +12,6 @@ import { payloadOf, type SendPayload } from '../producer/send-payload.ts';
 
 const NO_DELAY = 'a transaction cannot have a delay';
 
-/** The message fields that are not allowed in a transaction, each with the reason. */
 const refusedFields = {
   delayMs: NO_DELAY,
   deliverAt: NO_DELAY,
@@ -27,7 +26,6 @@ type RefusedField = keyof typeof refusedFields;
 
 export type TransactionMessage = Omit<OutgoingMessage, RefusedField>;
 
-/** Throws a `Failure` if the message cannot be sent in a transaction. */
 export function halfPayloadOf(
   message: OutgoingMessage,
   { group, topics }: { readonly group: string; readonly topics: readonly string[] },

@@ -164,7 +164,7 @@ export class TransactionProducer implements AsyncDisposable {
     return { ...result, isConfirmed: error === undefined, error };
   }
 
-  /** Requires `SEND_OK` before any work is done, because no broker checks a lost half message. */
+  /** Requires `SEND_OK`. Otherwise the half message may get lost, and no broker would check it. */
   async #storeHalf(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     const half = await this.#parts.sender.send(payload, options);
     if (half.status === 'SEND_OK') return half;

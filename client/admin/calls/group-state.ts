@@ -22,7 +22,7 @@ export interface QueueTimes {
   readonly queueId: number;
   /** Store time of the first message; negative if there is none. */
   readonly firstTimestamp: number;
-  /** Age of the message at the group's offset, by the broker's clock. Invalid if it has expired. */
+  /** Age of the message at the group's offset, by the broker's clock. Wrong if that message expired. */
   readonly lagMs: number;
 }
 
@@ -37,7 +37,7 @@ export interface DirectConsumption {
   readonly spentMs: number;
 }
 
-/** Reads one group. If the broker lacks this request, as Java brokers do, reads all its groups. */
+/** Reads one group. Falls back to reading all groups, because Java brokers refuse this request. */
 export async function entry(broker: Server, group: string): Promise<GroupEntry> {
   const what = `read the settings of group "${group}"`;
   const one = await broker.ask('FIND_SUBSCRIPTIONGROUP', what, { group }).catch(ignoreRefusal);

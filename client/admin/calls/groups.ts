@@ -128,8 +128,7 @@ export async function beginAt(broker: Server, queue: GroupQueue, at: Target): Pr
   const commit = () => broker.send('UPDATE_CONSUMER_OFFSET', what, header);
   // A broker that ignores the offset still answers with success, but adds a remark.
   if ((await commit()).remark === '') return;
-  // After it has lost messages, a broker accepts the offset only if this connection has sent
-  // GET_MIN_OFFSET.
+  // After a data loss, a broker accepts offsets only on a connection that has sent GET_MIN_OFFSET.
   await broker.send('GET_MIN_OFFSET', what, { topic, queueId });
   const { command, remark } = await commit();
   if (remark !== '') throw new RemoteRefusal(what, command);

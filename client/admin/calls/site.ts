@@ -9,7 +9,7 @@ export function findStatus(broker: Server): Promise<SiteStatus | undefined> {
   return broker.find('GET_SITE_STATUS', 'read the state of a site', {});
 }
 
-/** Makes the broker's site hand over to the other site. `generation` is its current generation. */
+/** Makes the broker's site hand over to the other site. Pass the site's current `generation`. */
 export async function stepDown(broker: Server, generation: number): Promise<void> {
   await broker.send('SWITCH_SITE', 'switch over', { generation });
 }
@@ -19,7 +19,7 @@ export async function promote(broker: Server, generation: number): Promise<void>
   await broker.send('PROMOTE_SITE', 'promote a site', { generation });
 }
 
-/** The ends of the log that `broker` has dropped in order to follow the other site's log. */
+/** The log tails that `broker` has removed in order to replicate the other site's log. */
 export async function listTails(broker: Server): Promise<readonly LostTail[]> {
   return (await broker.find('LIST_LOST_TAILS', 'list lost messages', {}))?.tails ?? [];
 }

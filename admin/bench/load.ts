@@ -15,7 +15,6 @@ export interface Load extends BrokerSelection {
   readonly count: number;
   /** At least `STAMP_BYTES`. */
   readonly bodyBytes: number;
-  /** Maximum number of concurrent sends. */
   readonly inFlight: number;
   /** If absent, messages are sent as fast as possible. */
   readonly perSecond?: number | undefined;

@@ -28,7 +28,6 @@ export function deadlineAfter(clock: Clock, limitMs: number): Disposable & { att
   };
 }
 
-/** Returns either an answer or a `Gap` for each broker group, even for a group without a master. */
 export async function askMasters<T>(
   brokers: readonly BrokerProcess[],
   attempt: Attempt,

@@ -34,7 +34,6 @@ export interface DeadLetter {
 export interface DeadLetterList {
   /** Sorted by store time. */
   readonly letters: readonly DeadLetter[];
-  /** Total number of dead letters of the group. */
   readonly total: number;
 }
 

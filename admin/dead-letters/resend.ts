@@ -184,7 +184,6 @@ interface Sender {
   readonly producer: Producer;
   /** How many copies were sent so far. Used to spread the copies over the queues. */
   readonly sent: number;
-  /** The results of `originalKeyOf` for the letters that were sent or skipped. */
   readonly originals: Set<string>;
   readonly trustedOrigin: string | undefined;
 }

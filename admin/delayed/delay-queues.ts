@@ -19,7 +19,6 @@ export interface DelayedQuery {
   /** Maximum number of messages to return. */
   readonly count: number;
   readonly topic?: string | undefined;
-  /** Selects messages by their target topic. */
   readonly accepts?: ((topic: string) => boolean) | undefined;
   /** Maximum number of messages to read per delay level, earliest due first. Default: all. */
   readonly levelReadsMax?: number | undefined;

@@ -102,7 +102,7 @@ export function sumCanary(all: readonly CanaryOnMaster[]): Canary | undefined {
   };
 }
 
-/** The queues that are currently split between the two versions. The key is `showQueue(queue)`. */
+/** The queues that are split between the two versions. The key is `showQueue(queue)`. */
 export function dividedQueues(canary: Canary | undefined): Map<string, CanaryQueue> {
   const queues = canary?.queues.filter(({ phase }) => phase !== 'ending') ?? [];
   return new Map(queues.map((queue) => [showQueue(queue), queue]));

@@ -17,7 +17,6 @@ export interface GroupSettings {
   readonly brokerName: string;
   /** Whether members receive messages. */
   readonly consume: boolean;
-  /** Whether members may consume in broadcast mode. */
   readonly broadcast: boolean;
   readonly order: boolean;
   readonly retries: number;
@@ -30,7 +29,6 @@ export interface GroupSettings {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-/** All groups by name, without the brokers' internal groups. */
 export async function readGroups(masters: Masters): Promise<Map<string, GroupOnMaster[]>> {
   const all = await masters.askAll(async (master) => {
     const configs = await masters.direct.groupConfigs(master.address);

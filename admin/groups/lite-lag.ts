@@ -40,7 +40,6 @@ export async function readProgress(
   return { ...all, lag: sumLag(queues) + lite.lag, queues, lite };
 }
 
-/** Returns undefined unless the group has the attribute `lite.bind.topic`. */
 export async function readLiteLag(
   connection: Connection,
   group: string,

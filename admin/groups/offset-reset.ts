@@ -29,7 +29,7 @@ export interface OffsetReset extends ClusterSelection {
   readonly group: string;
   readonly topic: string;
   readonly to: QueuePosition;
-  /** The queue to reset. If absent, all queues are reset. */
+  /** If absent, all queues are reset. */
   readonly queue?: QueueSelection | undefined;
 }
 

@@ -61,7 +61,6 @@ class Consumption {
   readonly #listener: ConsumeListener;
   readonly #ended = Promise.withResolvers<ConsumeResult['endedBy']>();
   readonly #onAbort = (): void => this.#end('signal');
-  /** The errors that were reported since the last message. */
   readonly #reported = new Set<string>();
   #endedBy: ConsumeResult['endedBy'] | undefined;
   #messages = 0;

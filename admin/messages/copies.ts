@@ -32,7 +32,6 @@ type Sought = Pick<ReceivedMessage, 'messageId'>;
 
 export interface SearchedCluster {
   readonly masters: readonly BrokerProcess[];
-  /** The broker groups without a master. */
   readonly gaps: readonly Gap[];
 }
 

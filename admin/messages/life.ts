@@ -61,7 +61,6 @@ export interface MessageLife {
   /** The steps without a group come first, then the steps of each group, in the order they happened. */
   readonly steps: readonly LifeStep[];
   readonly groups: readonly { readonly group: string; readonly delivery: Delivery }[];
-  /** Number of the topic's groups that are left out because there are too many. */
   readonly groupsOmitted: number;
   readonly hasTrace: boolean;
   /** The broker groups that could not be searched. */

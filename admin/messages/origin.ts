@@ -4,7 +4,6 @@ import { deadLetterTopic, PROPERTY, popRetryTopic, popRetryTopicV1 } from '../..
 
 type DeadLetterFields = Pick<ReceivedMessage, 'topic' | 'properties' | 'reconsumeTimes'>;
 
-/** The topic to which the message was first sent. */
 export function originOf(letter: DeadLetterFields): string {
   const { properties, topic } = letter;
   const named = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_TOPIC) ?? findPopOrigin(letter);

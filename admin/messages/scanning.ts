@@ -21,7 +21,6 @@ import { readBackwards } from './backwards.ts';
 import { withPlainBody } from './bodies.ts';
 
 const BUDGET = { messages: 20_000, bytes: 64 * 2 ** 20, ms: 1000 };
-/** The limits for one read from a queue. */
 const READ = { messages: 32, bytes: 256 * 2 ** 10 };
 const QUEUES_AT_ONCE = 4;
 

@@ -34,7 +34,6 @@ export class Probe<T> {
     return this.error === null ? this.last : undefined;
   }
 
-  /** Why there is no value, or null if there is one. */
   get error(): string | null {
     if (this.#failure !== undefined) return this.#failure.message;
     const isLate = this.#isRunning && this.ageMs >= SILENT_MS;

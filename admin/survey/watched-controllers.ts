@@ -13,7 +13,6 @@ const HISTORY_VALID_MS = 10_000;
 /** How long a refusal is cached. It is long, because RocketMQ logs every unknown request. */
 const REFUSAL_VALID_MS = 600_000;
 
-/** The master and the replicas of one broker group. */
 export type Members = NonNullable<ReturnType<ReplicasByGroup['get']>>;
 
 interface WatchedController {

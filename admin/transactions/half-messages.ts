@@ -42,7 +42,6 @@ export interface HalfMessages {
   readonly isCut: boolean;
 }
 
-/** The half messages that are neither committed nor rolled back. */
 export async function readOpen(
   connection: Connection,
   master: BrokerProcess,

@@ -18,7 +18,6 @@ export interface ImportPreview {
 export interface ImportedUser {
   readonly name: string;
   readonly user: StoredUser;
-  /** Whether a master has a user of this name. */
   readonly exists?: boolean;
   /** The masters that lack the user, and cannot copy it from a master that has it. */
   readonly masters: readonly BrokerProcess[];

@@ -127,7 +127,6 @@ export function checkAccess(masters: Masters, question: AccessQuestion): Promise
   });
 }
 
-/** Reads rows from all masters, and merges equal rows. */
 export async function gather<T extends object>(
   masters: Masters,
   read: (address: string) => Promise<T[]>,

@@ -21,7 +21,6 @@ export interface CanaryStatus {
   readonly gaps: readonly Gap[];
 }
 
-/** Throws if all masters answer and none has the group. */
 export async function readCanary(
   connection: Connection,
   group: string,

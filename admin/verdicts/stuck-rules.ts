@@ -86,7 +86,6 @@ export function findHangingMembers(evidence: Evidence): Cause[] {
   return mergeCauses(causes);
 }
 
-/** Members that fetch nothing although messages wait for them. */
 export function findIdleMembers(evidence: Evidence): Cause[] {
   const { holdersOf, members, open } = evidence;
   const queues = open.filter(

@@ -101,9 +101,7 @@ export class Checks {
     if (newest !== undefined) this.#answer(newest, message, decision);
   }
 
-  /**
-   * False if the transaction still runs, or has another topic or group. A checker might roll it back.
-   */
+  /** False if the transaction still runs or has another topic or group: a checker might roll back. */
   #mayDecide({ topic, messageId, properties }: ReceivedMessage): boolean {
     const { log } = this.#runtime;
     const { group, topics } = this.#options;

@@ -96,8 +96,7 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
     run: async (call, input) => {
       const shown = Object.entries(input).filter(([field]) => !secrets.includes(field));
       const audited = Object.fromEntries(shown);
-      // A plan and its `apply` use the same list of brokers, even if a broker fails or returns
-      // meanwhile.
+      // A plan and its `apply` use the same list of brokers, even if brokers come or go meanwhile.
       let { topology } = call.collector;
       const connection = withKnownBrokers(call.connection, () => topology);
       const summaries = call.summaries.withBrokersOf(connection);
@@ -115,8 +114,7 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
       const check = ({ person }: Call): void => {
         authorize(person, row, audited);
         for (const topic of first.topics ?? []) authorize(person, row, { topic });
-        // The roles must be unchanged, because the plan runs with the rights that it was previewed
-        // with.
+        // The roles must be unchanged, because the plan runs with the rights of its preview.
         if (rolesOf(person) === rolesOf(call.person)) return;
         throw new ApiError('PreviewExpired', 'Your roles have changed: ask for a new preview');
       };

@@ -32,7 +32,6 @@ export interface RunningDashboard extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Resolves when the dashboard is listening. */
 export async function startDashboard(
   runtime: Runtime,
   config: DashboardConfig,

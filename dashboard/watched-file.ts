@@ -21,7 +21,6 @@ export class WatchedFile<T> {
   #value: T;
   #readMs: number;
 
-  /** Throws a `ConfigError` if the file is missing or invalid. */
   constructor(machine: Machine, path: string, parse: (text: string) => T) {
     this.#machine = machine;
     this.#path = path;

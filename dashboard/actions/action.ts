@@ -29,9 +29,9 @@ export interface Plan {
   readonly changes?: readonly Change[];
   /** The equivalent `gantry admin` command. */
   readonly command: string;
-  /** Set if the operator would undo the action, which is then refused. `spec` is the manifest to use. */
+  /** If the operator manages `object`, the action is refused. `spec` is the manifest to use instead. */
   readonly managed?: { readonly object: ManagedObject | undefined; readonly spec?: object };
-  /** The action's topics, if its input does not name them. Access is checked as for `topic`. */
+  /** The action's topics, if its input does not name them. The person needs the role for each. */
   readonly topics?: readonly string[];
   readonly apply: (progress: Progress) => Promise<Outcome | undefined> | Promise<void>;
 }

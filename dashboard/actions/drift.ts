@@ -7,7 +7,7 @@ import type { Finding } from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import type { Plan } from './action.ts';
 
-/** A nonzero count may grow to twice its value plus this number. */
+/** A nonzero count may grow to twice its value plus this number before the preview is out of date. */
 const GROWTH_MAX = 100;
 
 export function requireAsPreviewed(previewed: Plan, now: Plan): void {

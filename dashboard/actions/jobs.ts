@@ -21,7 +21,7 @@ import { note } from './notes.ts';
 const PLAN_MS = 600_000;
 const PLANS_MAX = 50;
 const JOBS_MAX = 100;
-/** How long a confirmation waits for its job, and a job waits until the lists show its change. */
+/** The longest wait of a confirmation for its job, and of a job for the lists to show its change. */
 const WAIT_MS = 2000;
 
 type JobView = Shape<typeof answers.job>;
@@ -35,7 +35,6 @@ export interface Intent {
   readonly isLocal: boolean;
   /** Throws if the person has lost the role since the preview. */
   readonly authorize: (call: Call) => void;
-  /** Computes the plan again, for the current state of the cluster. */
   readonly replan: () => Promise<Plan>;
 }
 

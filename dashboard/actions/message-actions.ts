@@ -216,7 +216,6 @@ async function resend({ connection }: Call, preview: admin.ResendPreview, progre
   return { notes: [note('resent', counts), ...refusals] };
 }
 
-/** Checks the person's rights on topics that the input does not name. */
 function requireTopics({ person }: Call, topics: readonly string[], use?: TopicUse): void {
   const other = topics.find((topic) => !person.mayUse('operator', topic, use));
   if (other === undefined) return;

@@ -10,9 +10,8 @@ import { commandLine } from './command-line.ts';
 import { noteDelayedRetries } from './delayed-retries.ts';
 import { note } from './notes.ts';
 
-/** The verdicts that mean that a member is stuck on a message. */
 const STUCK: readonly admin.VerdictKind[] = ['memberHangs', 'orderBlocked', 'messageHoldsOffset'];
-/** A Java member that holds more messages of a queue stops pulling, so a reset does not reach it. */
+/** A Java member stops pulling if it holds more messages than this, so a reset does not reach it. */
 const HELD_MAX = 1000;
 
 export const offsetActions = {
@@ -29,7 +28,7 @@ export const offsetActions = {
       const place = typeof to === 'number' ? new Date(to) : to;
       const read = () => admin.previewOffsetReset(call.connection, { group, topic, to: place });
       const text = typeof place === 'string' ? place : place.toISOString();
-      // The position is looked up again when the action runs, as in the CLI: the end of a queue moves.
+      // Looks the position up again when the action runs, as the CLI does, because queues keep growing.
       return planOfMoves(
         call,
         await read(),

@@ -19,7 +19,6 @@ export const STATUS_OF_CODE = {
   PreviewExpired: 410,
   TooManyLogins: 429,
   Bug: 500,
-  /** A broker has refused the request. */
   Refused: 502,
   Busy: 503,
   Unreachable: 504,

@@ -32,7 +32,6 @@ export function described<T extends TSchema>(schema: T, description: string): T 
   }) as T;
 }
 
-/** An object schema that refuses unknown properties, for input. */
 export function strict<T extends TProperties>(properties: T) {
   return Type.Object(properties, { additionalProperties: false });
 }

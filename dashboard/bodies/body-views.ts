@@ -9,7 +9,7 @@ const LINE_BYTES = 16;
 const INDENT_MAX = 24;
 const JSON_TOKENS = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
-/** Each decoder returns undefined for another format. The first one that matches is the default. */
+/** A decoder returns undefined if the bytes have another format. The first match is the default. */
 const DECODERS = {
   json: (bytes: Buffer, isCut: boolean) => (isCut ? undefined : printJson(bytes)),
   text: (bytes: Buffer, isCut: boolean) => decodeText(bytes, 'utf-8', isCut),
@@ -29,7 +29,6 @@ export interface BodyView {
   readonly isCut: boolean;
 }
 
-/** The start of a body, for lists. */
 export function previewOf(body: Buffer): { readonly text: string; readonly isBinary: boolean } {
   const start = body.subarray(0, PREVIEW_BYTES);
   const text = decodeText(start, 'utf-8', start.length < body.length);

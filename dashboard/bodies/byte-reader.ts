@@ -1,7 +1,6 @@
 /** Reads bytes in a guessed format. Lengths are checked against the input before any allocation. */
 import { isUtf8 } from 'node:buffer';
 
-/** Thrown if the bytes are not in the guessed format. */
 export class OtherFormat extends Error {}
 
 export class ByteReader {
@@ -39,7 +38,6 @@ export function printAll(bytes: Buffer, print: (reader: ByteReader) => string): 
   }
 }
 
-/** Prints valid UTF-8 as a quoted string, and other bytes in hexadecimal. */
 export function printBytes(bytes: Buffer): string {
   return isUtf8(bytes) ? JSON.stringify(bytes.toString()) : `0x${bytes.toString('hex')}`;
 }

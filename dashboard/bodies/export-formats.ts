@@ -16,7 +16,7 @@ const COLUMNS = [
   'body',
 ] as const;
 
-/** Spreadsheets read a cell as a formula if it begins with such a character, even after spaces. */
+/** Spreadsheets read a cell that matches this pattern as a formula. */
 const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
 
 export const EXPORT_FORMATS = {
@@ -57,8 +57,8 @@ function recordOf(message: ReceivedMessage) {
 function cellOf(value: string | number | object): string {
   if (typeof value === 'number') return String(value);
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  // Also guards formulas after `;`, tabs and line breaks: a spreadsheet that splits on `;` ignores our
-  // quotes and starts a new cell there.
+  // Also escapes formulas after `;`, tabs and line breaks. A spreadsheet that splits on `;` ignores our
+  // quotes and starts a new cell at these characters.
   const guarded = text.replace(/([;\t\n\r])(?=[\s"]{0,64}[=+\-@])/g, "$1'");
   return `"${(FORMULA.test(guarded) ? `'${guarded}` : guarded).replaceAll('"', '""')}"`;
 }

@@ -10,7 +10,7 @@ import { authorize } from '../routes/authorize.ts';
 import type { Call, CallOf, Download, Route } from '../routes/route.ts';
 import type { Gate } from './gate.ts';
 
-/** An event stream ends after this time, so that the login is checked again on reconnecting. */
+/** An event stream ends after this time, so that the login is checked when the browser reconnects. */
 const EVENTS_MS = 30_000;
 
 export interface ApiParts {
@@ -96,7 +96,7 @@ function send(reply: FastifyReply, { contentType, fileName, body }: Download, ru
     timer?.cancel();
     stopper.abort();
   });
-  // Otherwise nginx would buffer the events.
+  // Keeps nginx from buffering the events.
   reply.header('x-accel-buffering', 'no');
   const parts = body(stopper.signal);
   async function* contained(): AsyncGenerator<string> {

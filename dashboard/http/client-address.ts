@@ -14,7 +14,7 @@ const NOT_LISTED =
 const NO_PERSON =
   'X-Forwarded-For names nobody behind this peer of trustedProxies: if it is your proxy, let it set that header';
 
-/** If the result has a `warning`, the address may be a proxy's, which all people then share. */
+/** If the result has a `warning`, `client` may be a proxy, so all people would share one address. */
 export function clientAddressOf(
   peer: string,
   forwardedFor: string,

@@ -14,7 +14,7 @@ import { isLoopback } from '../loopback.ts';
 import { clientAddressOf } from './client-address.ts';
 
 const LOCAL_PERSON = new Person('local', [{ role: 'admin' }]);
-/** Maximum number of proxies that are logged (once each) for hiding the addresses of clients. */
+/** A proxy that hides its clients' addresses is logged once. At most this many proxies are logged. */
 const NAMED_PROXIES_MAX = 20;
 
 export class Gate {
@@ -37,7 +37,6 @@ export class Gate {
     this.prefix = this.#publicUrl?.pathname.replace(/\/$/, '') ?? '';
   }
 
-  /** Throws if the request comes from a page of another site. */
   requireOwnSite({ headers, hostname, host, method, url }: FastifyRequest): void {
     if (!hasLogin(this.#config) && !isLoopback(hostname) && host !== this.#publicUrl?.host) {
       throw new ApiError(
@@ -68,7 +67,6 @@ export class Gate {
     return this.#sessions.findPersonOf(await this.requirePassword(request, name, rest.join(':')));
   }
 
-  /** Rejects with an `ApiError` if the password is wrong, or if the check was refused. */
   requirePassword(request: FastifyRequest, name: string, password: string): Promise<Proof> {
     const { socket } = request;
     const closing = this.#closings.get(socket) ?? new AbortController();
@@ -102,7 +100,7 @@ export class Gate {
     reply.clearCookie(cookieName(request), this.cookieOptions(request));
   }
 
-  /** Adapts the cookie to a port forwarded to localhost, which lacks the public URL's TLS and path. */
+  /** The public URL's path and TLS do not apply if the browser uses a port forwarded to localhost. */
   cookieOptions({ hostname, host, protocol }: FastifyRequest) {
     const isPublic = host === this.#publicUrl?.host || !isLoopback(hostname);
     return {

@@ -13,7 +13,6 @@ export class HttpsCertificate {
   readonly #certificate: WatchedFile<string>;
   readonly #key: WatchedFile<string>;
 
-  /** Throws if the certificate or key file is invalid. */
   constructor(runtime: Runtime, { httpsCertPath, httpsKeyPath }: DashboardConfig) {
     this.#runtime = runtime;
     this.#certificate = watchSecret(runtime, httpsCertPath);

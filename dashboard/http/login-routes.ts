@@ -15,7 +15,7 @@ import { loginInput } from '../routes/open-api.ts';
 import type { Gate } from './gate.ts';
 
 const ATTEMPT_COOKIE = 'gantry-login';
-/** Holds why the last login failed. In the URL, any link could put its own text on the page. */
+/** Holds why the last login failed. A URL parameter would let any link put its text on the page. */
 const FAILURE_COOKIE = 'gantry-login-failure';
 const ATTEMPT_SECONDS = 600;
 /** Matches the part of the page's URL after `#`. */

@@ -99,7 +99,6 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
   return server;
 }
 
-/** Starts listening, and returns the address with the actual port. */
 export async function listen(server: FastifyInstance, { host, port }: Address): Promise<Address> {
   try {
     await server.listen({ host, port });

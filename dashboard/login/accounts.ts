@@ -83,7 +83,7 @@ export class Accounts {
   }
 }
 
-/** All digests have the same length, so the time of a comparison reveals nothing about a password. */
+/** Passwords are compared as digests of equal length, so the time of a comparison reveals nothing. */
 export function digestOf(password: string): Buffer {
   return createHash('sha256').update(password).digest();
 }

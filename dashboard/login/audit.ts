@@ -3,7 +3,7 @@ import { ReadAudit, type ReadRanges, showRanges } from '../../access/mod.ts';
 import { ConfigError } from '../../config/mod.ts';
 import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
 
-/** Number of records on the page, at most half of them reads. The log and the file have all records. */
+/** The audit page shows this many records, at most half of them reads. The log has all records. */
 const RECENT_MAX = 1000;
 const DETAILS_LENGTH_MAX = 2000;
 /** Keeps anonymous requests from filling the disk, or pushing other records off the page. */
@@ -13,7 +13,6 @@ const ANONYMOUS_PER_MINUTE_MAX = 30;
 const REPEAT_MS = 60_000;
 
 export interface AuditEvent {
-  /** Null if nobody is logged in. */
   readonly person: string | null;
   /** The IP address of the browser, or of a proxy that is not in `trustedProxies`. */
   readonly client: string;
@@ -41,7 +40,7 @@ export class Audit {
   readonly #recentReads = new Set<AuditRecord>();
   #anonymous = { minute: 0, count: 0 };
 
-  /** `path` may be empty. Throws a `ConfigError` if the file cannot be written. */
+  /** If `path` is empty, no file is written. Throws a `ConfigError` if the file cannot be written. */
   constructor(runtime: Runtime, path: string) {
     this.#runtime = runtime;
     this.#path = path;
@@ -63,7 +62,6 @@ export class Audit {
     }
   }
 
-  /** Newest first. */
   get recent(): readonly AuditRecord[] {
     return [...this.#recent].toReversed();
   }
@@ -79,7 +77,6 @@ export class Audit {
     if (this.#reads.note(event.person, topic, ranges)) this.#writeRead(full);
   }
 
-  /** Writes the pending summaries of reads now. */
   flush(): void {
     this.#reads.flush();
   }

@@ -7,7 +7,7 @@ import { deadLetterTopic, TOOLS_GROUP } from '../../protocol/mod.ts';
 import type { Role, TopicUse } from '../api/roles.ts';
 import type { Person } from './person.ts';
 
-/** Only such patterns are sent. Others match no topic or group, and a server would refuse them. */
+/** Only patterns of this form are sent. Others match no name, and a server would refuse them. */
 const PATTERN = /^[\w%|-]{1,255}\*?$/;
 /**
  * Maximum total length of the granted topic names for each `TopicUse`. Other tenants choose these

@@ -18,7 +18,7 @@ import { explainFailure } from './provider-failure.ts';
 export const CALLBACK_PATH = '/login/callback';
 const TIMEOUT_SECONDS = 10;
 const DISCOVERY_MS = 600_000;
-/** Shorter codes are not masked in errors: they are no secret, and masking would garble the text. */
+/** Authorization codes shorter than this are no secret. Masking them would garble error messages. */
 const CODE_LENGTH_MIN = 8;
 
 /** The state that the browser keeps while the person logs in at the provider. */
@@ -49,7 +49,6 @@ export class Oidc {
     this.#callbackUrl = publicUrl.replace(/\/$/, '') + CALLBACK_PATH;
   }
 
-  /** Starts a login, and returns the provider's URL to which the browser is redirected. */
   async begin(): Promise<{ readonly url: string; readonly attempt: LoginAttempt }> {
     const draw = (): string => this.#runtime.random.bytes(32).toString('base64url');
     const attempt = { state: draw(), nonce: draw(), verifier: draw() };
@@ -103,7 +102,7 @@ export class Oidc {
     const provider = await this.#ask(`read the settings of ${issuer}`, [], () =>
       client.discovery(new URL(issuer), id, {}, authenticationBy(secret), {
         timeout: TIMEOUT_SECONDS,
-        // The options allow plain HTTP only on a loopback address.
+        // The dashboard's config accepts an `http:` issuer only on a loopback address.
         execute: issuer.startsWith('http:') ? [client.allowInsecureRequests] : [],
       }),
     );
@@ -134,7 +133,7 @@ function authenticationBy(secret: string | undefined): client.ClientAuth {
   };
 }
 
-/** Encodes the credentials itself: the library also escapes `-_.~`, which Google does not decode. */
+/** Replaces the library's encoding, which also escapes `-_.~`. Google does not decode these. */
 function basicOf(id: string, secret: string): string {
   return Buffer.from(`${encodeURIComponent(id)}:${encodeURIComponent(secret)}`).toString('base64');
 }

@@ -1,8 +1,9 @@
 /**
  * Slows down password guessing. After a few failures, further attempts from one source at one account
- * must wait, even if the password is right. A quicker answer would tell the guesser that it is right.
- * Hashes are computed one at a time. An attempt is refused if too many are waiting. If its connection
- * closes while it waits, an attempt is neither checked nor counted.
+ * must wait, even if the password is right. Otherwise a quick answer would reveal a correct guess.
+ *
+ * Hashes are computed one at a time. An attempt is refused if too many are waiting. An attempt whose
+ * connection closes during the wait is neither checked nor counted.
  */
 import { FailedSignIns, sourceOf } from '../../access/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -30,7 +31,6 @@ export class PasswordChecks {
     this.#failures = new FailedSignIns(clock, random, PACE);
   }
 
-  /** Rejects with an `ApiError` if too many attempts wait. */
   async isRight(
     name: string,
     password: string,
@@ -70,7 +70,7 @@ export class PasswordChecks {
     }
   }
 
-  /** Waits, then hashes the password. Returns false if the connection closed during the wait. */
+  /** Returns false, without hashing, if the connection closed during the wait. */
   async #verifyAfter(
     waitMs: number,
     name: string,

@@ -43,7 +43,6 @@ export class Person {
     return this.grants.every(({ tenant }) => tenant !== undefined);
   }
 
-  /** The grants in the form that the web page shows. */
   get shownGrants() {
     return this.grants.map((grant) => {
       const { received = [], role, tenant } = grant;
@@ -55,17 +54,15 @@ export class Person {
     return [...new Set(this.grants.flatMap((one) => (covers(one, role) && one.tenant) || []))];
   }
 
-  /** Whether the person manages this tenant's users and grants. Undefined means users in no tenant. */
+  /** Whether the person manages the tenant's users and grants. Pass undefined for users in no tenant. */
   administers(tenant: string | undefined): boolean {
     return this.hasEverywhere('admin') || this.tenantsOf('admin').some((one) => one === tenant);
   }
 
-  /** Whether the person has the role for at least some names. */
   has(role: Role): boolean {
     return this.grants.some((grant) => covers(grant, role));
   }
 
-  /** Whether the person has the role for the whole cluster. */
   hasEverywhere(role: Role): boolean {
     return this.grants.some((grant) => covers(grant, role) && findPatterns(grant) === undefined);
   }
@@ -89,7 +86,6 @@ export class Person {
     return this.grants.some((grant) => covers(grant, role) && grant.received?.some(fits));
   }
 
-  /** The granted topics of the tenants in which the person has the role. */
   grantedTopicsOf(role: Role, use: TopicUse): string[] {
     const all = this.grants.flatMap((grant) => (covers(grant, role) && grant.received) || []);
     return [...new Set(all.filter((one) => allowsUse(one, use)).map(({ topic }) => topic))];

@@ -32,7 +32,7 @@ function findWords(fields: unknown): string | undefined {
   return words.length === 0 ? undefined : `the provider says "${words.join(': ')}"`;
 }
 
-/** Reads the answer's body, which the library skips after `WWW-Authenticate` or an unexpected status. */
+/** Reads the answer's body. The library skips it after `WWW-Authenticate` or an unexpected status. */
 async function findAnswer(error: unknown): Promise<string | undefined> {
   const cause = findClaim(error, 'cause');
   const response = [findClaim(error, 'response'), cause].find((one) => one instanceof Response);
@@ -46,7 +46,7 @@ async function findAnswer(error: unknown): Promise<string | undefined> {
 }
 
 function describeCause(cause: unknown): string {
-  // Hides two messages: a `SyntaxError` quotes the answer, and a system error has an internal address.
+  // Hides the message of a `SyntaxError` (it quotes the answer) or a system error (it has an address).
   if (cause instanceof SyntaxError) return '';
   const [code, claim] = [textAt(cause, 'code'), textAt(cause, 'claim')];
   if (/^E[A-Z]+$/.test(code)) return code;

@@ -30,7 +30,6 @@ export class Sessions {
     this.#checks = new PasswordChecks(runtime, accounts);
   }
 
-  /** Rejects with an `ApiError` if the password is wrong, or if too many attempts wait. */
   async requirePassword(
     name: string,
     password: string,
@@ -64,7 +63,6 @@ export class Sessions {
     return person;
   }
 
-  /** Undefined if the proof gives no role. */
   findPersonOf(proof: Proof): Person | undefined {
     const grants =
       'claims' in proof

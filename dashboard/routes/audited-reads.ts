@@ -11,7 +11,6 @@ interface Place {
 
 const MESSAGES_PER_RECORD = 10_000;
 
-/** Writes one audit record for each topic. */
 export function auditRead(call: Call, action: string, places: readonly Place[], more = {}): void {
   for (const [topic, own] of Map.groupBy(places, (place) => place.topic)) {
     const ranges: ReadRanges = new Map();
@@ -39,7 +38,7 @@ export function auditTopics(
   }
 }
 
-/** Records a list. Previews of bodies get a different audit action than keys and tags alone. */
+/** Records that a person has viewed a list. A list with body previews gets its own audit action. */
 export function auditList<List extends { messages: readonly (Place & { preview: unknown })[] }>(
   call: Call,
   list: List,

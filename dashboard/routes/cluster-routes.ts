@@ -113,7 +113,7 @@ export const clusterRoutes: readonly Route[] = [
   }),
 ];
 
-/** Refuses an address that is not a known server, so that the dashboard calls no other hosts. */
+/** Refuses unknown addresses, so that a request cannot make the dashboard call other hosts. */
 function readerOfSettings({ collector, connection: { direct } }: Call, address: string) {
   const { brokerGroups, controllers, nameServers } = collector.topology;
   const isAmong = (servers: readonly { readonly address: string }[]): boolean =>

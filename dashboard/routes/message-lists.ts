@@ -69,7 +69,7 @@ export async function readPage<T>(
   return { ...found, cursor: printCursor(positions), newestTimestamp, gaps };
 }
 
-/** Reads all messages for an export. Throws if a broker or queue is unreadable, to avoid gaps. */
+/** Reads all messages for an export. Throws if a broker or queue is unreadable, so none is missing. */
 export async function readAll(
   call: Call,
   topic: string,
@@ -106,7 +106,7 @@ async function select({ collector, connection }: Call, topic: string, input: Lis
   };
 }
 
-/** Whether the person may read bodies. If not, throws when the input searches in bodies. */
+/** Throws if the input searches in bodies and the person may not read bodies. */
 export function mayReadBodies({ person }: Call, topic: string, { text = '' }: ListInput): boolean {
   if (person.mayUse('reader', topic, 'Get')) return true;
   if (text === '') return false;

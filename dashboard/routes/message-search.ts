@@ -82,7 +82,7 @@ async function searchPage(call: Call, { by, cursor, text, topic }: SearchInput):
   const { messages, next } = await findMessagePage(call.connection, query);
   const hits = [];
   for (const message of messages) hits.push(await readHit(call, message));
-  // A broker group without a master is not searched.
+  // Reports the broker groups without a master, because they were not searched.
   const { gaps } = liveMasters(call.connection, call.collector.topology);
   return {
     messages: hits,
@@ -136,7 +136,7 @@ class Search {
     return this.#call.person.mayUse('viewer', topic, 'Get');
   }
 
-  /** Searches by offset id. Returns whether the text is the offset id of a message. */
+  /** Returns whether the text is the offset id of a message that the person may see. */
   async byOffsetId(): Promise<boolean> {
     if (!OFFSET_ID.test(this.#text)) return false;
     const found = this.#call.connection.search.findByOffsetId(this.#text);

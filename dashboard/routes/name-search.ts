@@ -13,7 +13,6 @@ const MEMBERS_KEEP_MS = 15_000;
 
 type Hit = Shape<typeof searchHits>['hits'][number];
 
-/** An exact match comes first. */
 export async function searchNames(call: Call, text: string): Promise<Hit[]> {
   const { snapshot, topology } = call.collector;
   const part = text.toLowerCase();

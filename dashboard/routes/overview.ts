@@ -66,7 +66,7 @@ function tenantPartOf({ topology, snapshot: { tables } }: ClusterState, person: 
   return {
     inPerSecond,
     outPerSecond,
-    // Filters first: only the worst groups get a finding, and other tenants must not crowd these out.
+    // Filters before finding problems. Otherwise other tenants' groups could fill the short list.
     findings: findTableProblems(topology, { ...tables, topics, groups }),
     nameServers: [],
     controllers: [],

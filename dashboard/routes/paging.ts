@@ -15,7 +15,6 @@ export function pageFields<Column extends string>(columns: Readonly<Record<Colum
   };
 }
 
-/** By default, names are sorted in ascending order, and figures in descending order. */
 export function pageQueryOf<Column extends string>(input: {
   readonly search?: string;
   readonly sort?: Column;

@@ -36,7 +36,6 @@ export interface Call {
 
 export type CallOf = (person: Pick<Person, 'name' | 'grants'>, audit: Call['audit']) => Call;
 
-/** An answer that is not JSON. */
 export interface Download {
   readonly contentType: string;
   /** If absent, the answer is a stream of events instead of a file. */

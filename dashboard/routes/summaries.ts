@@ -1,8 +1,8 @@
 /**
  * Reads that need more rights than a person with limited `names` has. The delayed messages and traces
  * of all teams share a few topics, and a group may consume the topics of other teams. For such a
- * person, these reads run as the dashboard's own user. So each must change nothing, return no body, and
- * leave out everything that the connection's `isVisible` rejects.
+ * person, these reads run as the dashboard's own user. So each read must change nothing, return no
+ * message body, and leave out everything that the connection's `isVisible` rejects.
  */
 import * as admin from '../../admin/mod.ts';
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
@@ -20,7 +20,6 @@ export class Summaries {
     this.#wide = person.hasEverywhere('viewer') ? personal : own;
   }
 
-  /** Returns a copy that uses the brokers that `connection` knows. */
   withBrokersOf({ knownBrokers }: admin.Connection): Summaries {
     const known = knownBrokers && { knownBrokers };
     return new Summaries(
@@ -45,12 +44,12 @@ export class Summaries {
     return admin.previewTransactionCheck(this.#wide, check);
   }
 
-  /** The life of a message that the person has read. */
+  /** The caller must have read `message` with the person's rights. */
   readLife(message: ReceivedMessage, query: admin.LifeQuery): Promise<admin.MessageLife> {
     return admin.readMessageLife(this.#wide, message, query);
   }
 
-  /** Whether a dead letter that the person has read was resent. */
+  /** The caller must have read `letter` with the person's rights. */
   isResent({ all }: admin.Masters, letter: ReceivedMessage): Promise<boolean> {
     return admin.isResent(admin.withMasters(this.#wide, all), letter);
   }

@@ -7,7 +7,7 @@ export function visibleTopic(person: Person, row: TopicRow): TopicRow {
   return { ...row, groups: row.groups.filter((group) => person.may('viewer', group)) };
 }
 
-/** A visible group keeps all its topic names, because they are part of its description. */
+/** A visible group lists all its topics, even topics that the person may not see. */
 export function visibleGroups(
   snapshot: Snapshot,
   person: Person,

@@ -3,7 +3,6 @@
 type Sortable = string | number | boolean | null;
 
 export interface PageQuery<Column> {
-  /** A part of the name. Case is ignored. */
   readonly search?: string | undefined;
   readonly sort: Column;
   readonly isDescending: boolean;

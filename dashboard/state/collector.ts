@@ -12,9 +12,9 @@ import type { Tenants } from './tenants.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
-/** For this many broker groups, `TOPOLOGY_MS` is added to the polling period, up to one chart step. */
+/** The polling period is `TOPOLOGY_MS` per this many broker groups, but at most `TABLES_MS`. */
 const GROUPS_A_PERIOD = 100;
-/** For this many topics and groups, `TABLES_MS` is added to the polling period, to limit the load. */
+/** The polling period is `TABLES_MS` per this many topics and groups, to limit the brokers' load. */
 const ROWS_A_PERIOD = 12_000;
 const PERIODS_MAX = 12;
 /** Number of the busiest topics, and of the groups with the most lag, that have charts. */
@@ -90,7 +90,6 @@ export class Collector {
     return this.#topology;
   }
 
-  /** Calls `listener` after each survey, until the returned function is called. */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -100,7 +99,6 @@ export class Collector {
     this.#tenants = tenants;
   }
 
-  /** Starts recording the chart history of a topic or group. */
   watch(type: 'topic' | 'group', name: string): void {
     const subject = `${type}/${name}`;
     const isNew = !this.#watched.delete(subject);
@@ -127,7 +125,7 @@ export class Collector {
     this.#tablesTimer?.cancel();
   }
 
-  /** If a bug throws in either loop, the last result is kept and the loop continues. */
+  /** If a bug makes a survey throw, the last result is kept and polling continues. */
   async #readTopology(): Promise<void> {
     const startMs = this.#clock.monotonicMs();
     await this.#replaceTopology().catch((error: unknown) =>

@@ -13,7 +13,7 @@ const SPANS = {
   '1d': { stepMs: 60_000, steps: 1440 },
 } as const;
 export const SUBJECTS_MAX = 500;
-/** If a new value is further in the past than this, the clock must have been set back. */
+/** A value that is late by less than this is dropped. A larger delay means the clock was set back. */
 const LATE_MS_MAX = 180_000;
 
 export type Span = keyof typeof SPANS;
@@ -67,7 +67,6 @@ export class History {
   }
 }
 
-/** Sums the known values. Returns null if no value is known. */
 export function sumOf(values: readonly (number | null)[]): number | null {
   return values.reduce((sum, value) => (value === null ? sum : (sum ?? 0) + value), null);
 }
@@ -87,7 +86,6 @@ class Ring {
   add(timestamp: number, value: number): void {
     const step = Math.floor(timestamp / this.#stepMs);
     const { length } = this.#means;
-    // A late value is dropped.
     if (step < this.#step && (this.#step - step) * this.#stepMs < LATE_MS_MAX) return;
     if (step !== this.#step) {
       // If the clock was set back, all stored values have wrong times and are cleared.

@@ -24,7 +24,6 @@ const JSON_BYTES_MAX = 64 * 1024 * 1024;
 const KINDS = { topics: 'topic', groups: 'consumergroup', users: 'user' } as const;
 
 export interface ManagedObject {
-  /** The kind of the Kubernetes object, such as `topic`. */
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
@@ -33,7 +32,6 @@ export interface ManagedObject {
 export class Managed {
   readonly #file: WatchedFile<Shape<typeof managedFile>> | undefined;
 
-  /** If `path` is empty, the operator manages nothing. */
   constructor(runtime: Runtime, path: string) {
     this.#file = path === '' ? undefined : new WatchedFile(runtime, path, parse);
   }
@@ -49,7 +47,6 @@ export class Managed {
   }
 }
 
-/** Returns a name such as `topic/orders`. */
 export function nameOfObject(found: ManagedObject | undefined): string | null {
   return found === undefined ? null : `${found.kind}/${found.name}`;
 }

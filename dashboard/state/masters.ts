@@ -10,7 +10,6 @@ import {
 import { type ClusterInfo, NetworkError, RemoteRefusal } from '../../client/mod.ts';
 
 export interface LiveMasters extends Masters {
-  /** The broker groups that have no reachable master. */
   readonly gaps: readonly Gap[];
 }
 
@@ -27,7 +26,6 @@ export function liveMasters(connection: Connection, { brokerGroups }: Topology):
   return { ...withMasters(connection, all), gaps };
 }
 
-/** Returns a connection that takes its brokers from the latest survey, not from the name servers. */
 export function withKnownBrokers(connection: Connection, topologyOf: () => Topology): Connection {
   const knownBrokers = (): ClusterInfo => {
     const { brokerGroups } = topologyOf();
@@ -48,7 +46,6 @@ export function withKnownBrokers(connection: Connection, topologyOf: () => Topol
   return { ...connection, knownBrokers };
 }
 
-/** Merges the answers of all reachable masters. */
 export async function gather<T>(
   masters: LiveMasters,
   question: (master: BrokerProcess) => Promise<readonly T[]>,

@@ -1,6 +1,6 @@
 /**
- * Keeps a connection for each person, which identifies the person in every request. So do all clients
- * that are started on the connection's runtime.
+ * Keeps one connection for each person. Every request on that connection names the person, and so does
+ * every request of a client that is started with the connection's runtime.
  *
  * Bound: `CONNECTIONS_MAX`. Further people are refused until a connection has been unused for
  * `IDLE_MS`.
@@ -62,7 +62,7 @@ export class PersonConnections {
       get accessKey() {
         return user.accessKey;
       },
-      // Each request reads the key and so marks the connection as used. This keeps long jobs alive.
+      // Each request reads `secretKey`. Marking the use here keeps a long job's connection open.
       get secretKey() {
         use.usedMs = runtime.clock.monotonicMs();
         return user.secretKey;

@@ -46,7 +46,7 @@ export class SharedReads {
     return result;
   }
 
-  /** Clears the cache. Call this after changing the cluster. */
+  /** Call this after changing the cluster. */
   forget(): void {
     this.#reads.clear();
   }

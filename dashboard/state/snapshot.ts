@@ -3,7 +3,7 @@ import { type GroupRow, type Tables, type TopicRow } from '../../admin/mod.ts';
 import { groupsOfRetries } from '../../protocol/mod.ts';
 import { Catalog } from './catalog.ts';
 
-/** A trend needs two surveys that are at least this far apart. It looks back about a minute. */
+/** The lag trend compares two surveys. These are the limits of the time between them. */
 const TREND_MS_MIN = 4000;
 const TREND_MS_MAX = 60_000;
 
@@ -59,7 +59,7 @@ export class Snapshot {
     this.#lags = [...(isComparable ? recent : []), lagsOf(tables, earlier.at(-1))];
   }
 
-  /** The groups that own a retry topic. Computed here if the brokers (Java's) do not report them. */
+  /** The groups that own a retry topic. Java brokers do not report them, so they are derived here. */
   ownersOf(retries: string): readonly string[] {
     const told = this.tables.retryOwners?.get(retries);
     return told ?? groupsOfRetries(retries, this.topics.find(retries)?.groups ?? []);

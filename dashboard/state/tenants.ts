@@ -45,7 +45,7 @@ export class Tenants {
     );
   }
 
-  /** Reads the tenants' usage. Empty if a broker group does not answer: a partial sum would mislead. */
+  /** Returns no usage if a broker group does not answer, because a partial sum would mislead. */
   async readUse(): Promise<ReadonlyMap<string, Record<TenantLimit, number>>> {
     const masters = this.#masters();
     const { gaps, rows } = await gather(masters, async ({ address }) => [
@@ -71,7 +71,7 @@ export class Tenants {
   }
 }
 
-/** Keeps what all masters agree on. A master without tenants may be old or new, and is ignored. */
+/** Keeps what all masters agree on. Ignores masters without tenants (old version, or just added). */
 export function agreedTenants(
   answers: readonly (readonly TenantInfo[])[],
 ): Map<string, TenantInfo> {
@@ -92,7 +92,10 @@ export function agreedTenants(
   return agreed;
 }
 
-/** The grants by receiving tenant. Owners with few grants come first, so none can crowd out others. */
+/**
+ * Limits the grants that each tenant receives. Owners that gave few grants come first, so that one
+ * owner cannot crowd out the others.
+ */
 export function usableGrants(tenants: readonly TenantInfo[]): Map<string, GrantedTopic[]> {
   const owners = new Map(
     tenants.flatMap(({ given, name }) => given.map(({ topic }) => [topic, name])),

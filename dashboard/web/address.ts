@@ -22,7 +22,6 @@ export function useView(): View {
   return useStore(view);
 }
 
-/** Builds an address. Query parameters with empty values are left out. */
 export function addressOf(path: readonly (string | number)[], query: Query = {}): string {
   const pairs = Object.entries(query).filter(([, value]) => value !== undefined && value !== '');
   const search = new URLSearchParams(pairs.map(([key, value]) => [key, String(value)])).toString();

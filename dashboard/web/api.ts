@@ -25,7 +25,7 @@ export const session = new Store<Session | undefined>(undefined);
 /** Counts the changes that this page has made. Each change makes all views reload their data. */
 export const changes = new Store(0);
 
-/** Calls the API at an `addressOf` address, with POST if there is a body. Rejects with a `Problem`. */
+/** Sends GET, or POST if there is a body. `address` comes from `addressOf`. Rejects with a `Problem`. */
 export async function call<T>(address: string, body?: object, signal?: AbortSignal): Promise<T> {
   const post = body && {
     method: 'POST',
@@ -102,7 +102,6 @@ export function mayChange(role: Role, name?: string, use?: TopicUse): boolean {
   return session.value?.isReadOnly === false && may(role, name, use);
 }
 
-/** The tenants in which the person has this role or a higher one. */
 export function tenantsOf(role: Role): string[] {
   const grants = session.value?.person?.grants ?? [];
   const enough = grants.filter((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role));
@@ -115,7 +114,6 @@ export function mayAdminister(tenant?: string): boolean {
   return session.value?.isReadOnly === false && isAdmin;
 }
 
-/** False for a person who has roles only in tenants. */
 export function seesCluster(): boolean {
   return session.value?.person?.grants.some(({ tenant }) => tenant === undefined) === true;
 }

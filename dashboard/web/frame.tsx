@@ -36,7 +36,6 @@ interface Section {
   readonly draw: (names: readonly string[]) => ComponentChildren;
 }
 
-/** The sections of the page, by the first segment of the path. */
 const SECTIONS: Readonly<Record<string, Section>> = {
   '': { title: 'Overview', icon: 'overview', draw: () => <OverviewPage /> },
   brokers: {

@@ -6,7 +6,7 @@ import type { Overview, Session } from './answers.ts';
 import { call, session } from './api.ts';
 import { Store } from './store.ts';
 
-/** After this long without an event, the stream counts as broken. The server sends every 2 s. */
+/** After this long without an event, the stream counts as broken. The server sends one every 2 s. */
 const SILENCE_MS = 6000;
 const RETRY_MS = 1500;
 

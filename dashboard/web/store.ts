@@ -30,7 +30,6 @@ export function useStore<T>(store: Store<T>): T {
   return store.value;
 }
 
-/** A preference that is saved in the browser. `usual` is its default. */
 export function preference<T extends string>(
   key: string,
   choices: readonly T[],

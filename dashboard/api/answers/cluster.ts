@@ -164,7 +164,7 @@ export const overview = object({
   brokerGroups: list(brokerGroup),
   events: list(replicaEvent),
   gaps,
-  /** The rate of the applications' topics. If the brokers do not report it, the rate of all topics. */
+  /** The rate of users' topics. If brokers do not report that, the rate includes internal topics. */
   inPerSecond: figure,
   outPerSecond: figure,
   topicCount: number,

@@ -59,7 +59,6 @@ function Dialog({ form }: { readonly form: ActionForm }) {
   useLayoutEffect(() => {
     element.current?.showModal();
     if (fields.length === 0) ask();
-    // Closes the dialog when the person navigates to another view.
     const leave = (): void => opened.set(undefined);
     addEventListener('hashchange', leave);
     return () => removeEventListener('hashchange', leave);

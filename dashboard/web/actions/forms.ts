@@ -45,7 +45,6 @@ export function optionsOf(values: readonly string[]): Options {
   return values.map((value) => [value, value]);
 }
 
-/** A field for choosing the cluster, only if the name servers know several clusters. */
 function clusterFields(): Field[] {
   const clusters = [...new Set(overview.value?.brokerGroups.map(({ cluster }) => cluster))];
   return clusters.length > 1

@@ -123,7 +123,7 @@ export function TimeLine({ group, events, nowTimestamp }: TimeLineProps) {
   );
 }
 
-/** The periods in which each broker was the master. With no election, it is master since it started. */
+/** The periods in which each broker was the master. If no election is known, uses the start time. */
 function termsOf({ replicas }: BrokerGroup, events: readonly ReplicaEvent[], nowTimestamp: number) {
   const terms = [];
   let to = nowTimestamp;

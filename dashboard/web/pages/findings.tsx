@@ -53,7 +53,7 @@ export function Findings({ findings }: { readonly findings: readonly Finding[] }
   );
 }
 
-/** Loads and shows a group's worst verdict. This is cheap: five groups at most, and shared reads. */
+/** Shows a group's worst verdict. Each needs a request, but at most five groups get this finding. */
 function Cause({ group, generalAdvice }: Readonly<Record<'group' | 'generalAdvice', string>>) {
   const { data, problem, isLoading } = useApi<Group>(addressOf(['groups', group]), VERDICT_MS);
   if (isLoading) return <p>…</p>;

@@ -110,7 +110,7 @@ function Pages({ topic, query }: Selection) {
   );
 }
 
-/** The live tail. It polls for the newest messages, so it never falls behind a busy topic. */
+/** Polls for the newest messages and skips the rest, so it never falls behind a busy topic. */
 function Tail({ topic, query }: Selection) {
   const [reading, setReading] = useState<Reading<MessageList>>({ isLoading: true });
   const path = ['topics', topic, 'messages'];

@@ -31,7 +31,6 @@ const LIMITS: Readonly<Record<string, Text>> = {
   receiveBytes: 'Bytes received in a second',
 };
 
-/** If there is only one tenant, shows it directly instead of a list. */
 export function TenantsPage({ name }: { readonly name: string | undefined }) {
   const reading = useApi<Tenants>('/tenants', 5000);
   const rows = reading.data?.tenants.filter((one) => one.name === (name || one.name)) ?? [];

@@ -22,7 +22,6 @@ export function TextFilter({ label }: { readonly label: string }) {
 interface ChoiceProps {
   readonly field: string;
   readonly label: string;
-  /** The first option is the default. */
   readonly options: Options;
 }
 

@@ -27,7 +27,6 @@ export function initialValues(fields: readonly Field[]): Values {
   return Object.fromEntries(fields.map((field) => [field.name, valueOf(field)]));
 }
 
-/** Empty fields are left out. */
 export function inputOf(fields: readonly Field[], values: Values): Input {
   const pairs = shown(fields, values).flatMap(({ name, type }): [string, unknown][] => {
     const value = values[name] ?? '';

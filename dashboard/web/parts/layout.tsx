@@ -118,7 +118,6 @@ export function Tabs({
   );
 }
 
-/** Shows a time. 0 and null mean "never". */
 export function Time({
   timestamp,
   isExact,
@@ -134,7 +133,6 @@ export function Time({
   );
 }
 
-/** Shows user data or a command verbatim, with a button to copy it. */
 export function Code({ text, label }: { readonly text: string; readonly label: string }) {
   const [copied, setCopied] = useState('');
   const copy = (): void => void navigator.clipboard.writeText(text).then(() => setCopied(text));
@@ -168,7 +166,6 @@ export function Link({
   return <a href={linkTo([to, name])}>{name}</a>;
 }
 
-/** Shows only the first few links of a long list. */
 export function Links({
   to,
   names,

@@ -126,7 +126,6 @@ export function Loaded<T>(props: {
   );
 }
 
-/** Shows a hint about the figures that Java brokers do not report. */
 export function JavaHint() {
   const isJava = useStore(overview)?.brokerGroups.some(
     ({ implementation }) => implementation === 'java',

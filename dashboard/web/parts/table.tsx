@@ -1,4 +1,4 @@
-/** A table defined by column data. Unless the server pages a list, only its first rows show at first. */
+/** A table defined by a list of columns. A long list shows only its first rows until it is expanded. */
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { changeQuery } from '../address.ts';
@@ -96,7 +96,6 @@ function Heading<Row>({
   );
 }
 
-/** The sort order in a view's query. By default, names ascend and figures descend. */
 export function orderOf(query: Readonly<Record<string, string | undefined>>, usual: string): Order {
   const { sort = usual, order = sort === 'name' ? 'ascending' : 'descending' } = query;
   return { sort, order: order === 'ascending' ? order : 'descending' };

@@ -11,6 +11,7 @@ import {
 import type { Server } from '../server.ts';
 import { readTopics } from '../tables.ts';
 
+/** Attributes by name. An undefined value removes the attribute. */
 export type AttributeChanges = Readonly<Record<string, string | undefined>>;
 
 /** The new settings of a topic. Attributes that are not listed stay unchanged. */

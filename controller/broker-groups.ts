@@ -119,7 +119,7 @@ const CHANGES: { [K in Command['kind']]: (group: BrokerGroup, command: Command<K
     const replicas = new Map([...group.replicas].filter(([id]) => !brokerIds.includes(id)));
     const syncStateSet = group.syncStateSet.filter((id) => replicas.has(id));
     const masterId = syncStateSet.find((id) => id === group.masterId);
-    // If the master is removed, only a new epoch fences its replicas.
+    // If the master is removed, end its term: only a new epoch fences its replicas.
     const mustFence = masterId !== group.masterId && laggingMaxOf(group) > 0;
     return { ...(mustFence ? endTerm(group) : group), replicas, masterId, syncStateSet };
   },
@@ -168,7 +168,7 @@ function masterNamedBy(command: Command<'elect-master'>, group: BrokerGroup): nu
   const ranked = hasRestarted ? [...others, masterId] : [...only(masterId), ...others];
   const firstIn = (pool: readonly (number | undefined)[]): number | undefined =>
     (isDesignated ? only(brokerId) : ranked).find((id) => pool.includes(id));
-  // The first broker of a group asks before its first heartbeat has arrived.
+  // The first broker of a group asks for an election before its first heartbeat has arrived.
   const asker = all.find((id) => isNew && id === brokerId);
   return firstIn(syncStateSet) ?? firstIn(isNew || mayBeUnclean ? all : []) ?? asker;
 }

@@ -8,7 +8,7 @@
  */
 import type { GroupEvent } from '../protocol/bodies/mod.ts';
 
-/** The log that a broker already had when it got its id. The controllers do not know its history. */
+/** The log that a broker had before it got its id. The controllers do not know this log's history. */
 export interface EarlierLog extends Pick<Candidate, 'epoch' | 'maxOffset'> {
   /** The number of brokers that the group had, if the broker's store remembers it. A backup does not. */
   readonly groupSize?: number | undefined;
@@ -18,14 +18,14 @@ export interface Replica {
   readonly address: string;
   /** Distinguishes a repeated request for an id from another broker's request for the same id. */
   readonly checkCode: string;
-  /** Identifies the process that registered last. A restart or a copied store gives another id. */
+  /** Identifies the process that registered last. A restart or a copied store changes this value. */
   readonly startId?: string | undefined;
   readonly earlierLog?: EarlierLog | undefined;
   /** Set if a new store has asked for an id at this address since this replica last registered. */
   readonly isReplaced?: true | undefined;
 }
 
-/** What is known about a group whose master is a Gantry broker. `safety.ts` has the rules. */
+/** Election state of a group whose master is a Gantry broker. `safety.ts` has the rules. */
 export interface Safety {
   /** Brokers outside the SyncStateSet that still have every confirmed record. */
   readonly eligible: readonly number[];
@@ -36,7 +36,7 @@ export interface Safety {
   readonly masterStartId?: string | undefined;
   /** Whether the master may lack confirmed records, although it has the best remaining log. */
   readonly mayLackTail?: boolean | undefined;
-  /** A lower bound of the confirm offset when the term ended. A restarted controller needs it. */
+  /** A lower bound of the confirm offset at the end of the term, kept for a restarted controller. */
   readonly confirmOffset?: number;
   /** The last master epoch that was allowed to begin without all confirmed records. */
   readonly lossEpoch: number;
@@ -54,7 +54,7 @@ export interface BrokerGroup {
   readonly lastMasterId?: number;
   /** Grows with each election. */
   readonly masterEpoch: number;
-  /** The members have every acknowledged message, except for up to `laggingMax` members. */
+  /** The in-sync brokers. All but at most `laggingMax` of them have every acknowledged message. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
   /** Valid only if its `syncStateSetEpoch` is current. Version 0.1 does not update this field. */
@@ -98,8 +98,8 @@ interface Fields {
     /** Whether replicas that may lack acknowledged messages can be elected. */
     readonly mayBeUnclean: boolean;
     /**
-     * The master has restarted. After a power loss it may lack messages that other brokers have, so it
-     * is elected again only if no other member of the SyncStateSet is alive.
+     * Whether the master has restarted. After a power loss it may lack messages that other brokers
+     * have, so it is elected again only if no other member of the SyncStateSet is alive.
      */
     readonly hasRestarted?: boolean;
     readonly safety?: Safety;

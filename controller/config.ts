@@ -130,7 +130,7 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
     ...checkAccess(config),
     ...checkServerUser(config, 'no broker could register'),
   ],
-  // Only checked at the start: a running controller may be removed from the peers.
+  // Checked only at startup, because a running controller may be removed from the peers.
   checkAtStart: (config) => {
     const wrong = `controllerDLegerSelfId is "${config.controllerDLegerSelfId}", which is not in controllerDLegerPeers; expected one of its ids`;
     return [findJraftMistake(config) ?? [], findOwnPeer(config) ? [] : wrong].flat();
@@ -168,7 +168,6 @@ export function defaultStateFolder(disk: Pick<Disk, 'exists'>, config: Controlle
   return isAlone ? folder : subfolder;
 }
 
-/** The Raft group as the `jRaft…` keys describe it. */
 function jraftGroup(textOf: (key: JraftKey) => string) {
   const listOf = (key: JraftKey) => textOf(key).split(',');
   const ids = listOf('jRaftInitConf').map((id) => id.trim());

@@ -12,7 +12,7 @@ import type { BrokerGroup, Cause } from './commands.ts';
 import { laggingMaxOf } from './safety.ts';
 
 const EVENTS_MAX = 32;
-/** After the end of a term, working brokers report the end of their logs within this time. */
+/** After a master's term has ended, working brokers report their log ends within this time. */
 export const FENCING_MS = 1500;
 
 /** Why an election is held. */
@@ -22,7 +22,7 @@ export interface Occasion {
   readonly brokerId?: number | undefined;
   /** The state of the group when that broker was chosen. */
   readonly seen?: Pick<BrokerGroup, 'masterEpoch'>;
-  /** The broker process that has asked, and the master epoch that it knew. */
+  /** The broker process that asked for the election, and the master epoch that it knew. */
   readonly asker?: {
     readonly startId?: string | undefined;
     readonly masterEpoch?: number | undefined;
@@ -54,7 +54,6 @@ const REASONS = {
   replicaLost: 'The replica was not alive',
 } as const;
 
-/** Returns `after`, with the changes since `before` added to its history. */
 export function withEvents(before: BrokerGroup, after: BrokerGroup, cause: Cause): BrokerGroup {
   const all = [...(before.history ?? []), ...eventsOf(before, after, cause)];
   const [lost, elected] = all.slice(-2);

@@ -12,7 +12,7 @@ import { type Brokers, isKnownBehind, markLagging, mayConfirm } from './fencing.
 import { type Heartbeat, hasMaster, heartbeatOf } from './live-brokers.ts';
 import { completeReplicas, laggingMaxOf, safetyOf } from './safety.ts';
 
-/** How long controllers without a history wait for more brokers, if the known logs leave doubt. */
+/** How long controllers without a history wait for more brokers, if the known logs may be incomplete. */
 const LISTEN_MS = 3000;
 /** How long controllers without a history wait if too few brokers with a log have appeared. */
 const TOO_FEW_LOGS_MS = 10_000;
@@ -31,17 +31,17 @@ const CHANGED = 'Cannot force the election: the group has had another one since 
 export interface Situation extends Brokers {
   /** How long the group has been waiting for a master. */
   readonly waitedMs: number;
-  /** The end of the confirmed records, if the last master could still report it. */
+  /** The end of the confirmed records, if the last master could still report that offset. */
   readonly confirmed?: Pick<Heartbeat, 'confirmOffset' | 'epoch'> | undefined;
 }
 
 export interface Choice {
   readonly master: Heartbeat;
-  /** Whether the master may lack confirmed records, which the other brokers then cut from their logs. */
+  /** Whether the master may lack confirmed records. The other brokers truncate any that it lacks. */
   readonly acceptsLoss: boolean;
 }
 
-/** Returns the next master, or why there is none. `mayBeUnclean` accepts any master rather than none. */
+/** Returns the next master, or why there is none. `mayBeUnclean` allows a master that lacks records. */
 export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean) {
   const { why, brokerId, seen } = occasion;
   if (keepsMaster(now, occasion)) {
@@ -63,7 +63,7 @@ export function decide(now: Situation, occasion: Occasion, mayBeUnclean: boolean
   return new Failure(isNamed ? 'ElectMasterFailed' : 'MasterNotAvailable', safe);
 }
 
-/** Whether it is too early to say that no broker has every confirmed record. */
+/** Whether fencing may still show that some broker has every confirmed record. */
 export function isFencing({ group, waitedMs }: Situation): boolean {
   return laggingMaxOf(group) > 0 && (mayConfirm(group) || waitedMs < FENCING_MS);
 }
@@ -73,8 +73,8 @@ export function wantsNewEpoch(group: BrokerGroup, { minEpoch = 0 }: Heartbeat): 
 }
 
 /**
- * Whether only the named broker may win. In a blank group, any broker may win a request for a new
- * epoch, because the master may lack records.
+ * Whether only the named broker may win. In a blank group (`Safety.isBlank`), any broker may win a
+ * request for a new epoch, because the master may lack records.
  */
 function namesBroker(group: BrokerGroup, { why }: Occasion): boolean {
   if (why === 'newEpoch') return !safetyOf(group).isBlank;
@@ -112,8 +112,8 @@ function mayBeNamed(now: Situation, { brokerId }: Heartbeat, occasion: Occasion)
 }
 
 /**
- * Whether the asker is the current master. A master that hands over is trusted: it has waited for its
- * successor, and confirms nothing without the successor.
+ * Whether the request for the election comes from the current master. A master that hands over is
+ * trusted: it has waited for its successor, and confirms nothing without the successor.
  */
 function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
   const isSameEpoch = asker?.masterEpoch === group.masterEpoch && group.masterId !== undefined;
@@ -122,8 +122,8 @@ function isMasterOf(group: BrokerGroup, asker: Occasion['asker']): boolean {
 }
 
 /**
- * Adds the asking RocketMQ broker to the live brokers, marked as restarted. RocketMQ's brokers ask
- * before their first heartbeat, and do not report a restart.
+ * Adds the RocketMQ broker that asks for the election to the live brokers, marked as restarted.
+ * RocketMQ's brokers make that request before their first heartbeat, and do not report a restart.
  */
 function withJavaBroker({ group, alive }: Situation, { why, brokerId }: Occasion) {
   const replica = group.replicas.get(brokerId ?? Number.NaN);
@@ -146,12 +146,13 @@ export function chooseSafely(situation: Situation): Heartbeat | string {
   // Among the brokers that have caught up, a broker with all its tables can serve sooner.
   const certain = chooseBest(whole.filter((it) => !it.isInstalling)) ?? chooseBest(whole);
   const best = certain ?? chooseRestarted({ ...situation, alive }, candidates);
-  // Check the confirm offset only if nothing proves the log: it includes what a broker stored alone.
+  // Check the confirm offset only if the log may lack its end: the offset also covers what a broker
+  // stored alone.
   const isUnproven = typeof best !== 'string' && best.logState === 'mayLackTail';
   return isUnproven && isKnownBehind(situation, best) ? BEHIND : best;
 }
 
-/** The live broker with the newest log, whatever it may lack. */
+/** The live broker with the newest log, even if that log lacks confirmed records. */
 export function chooseBest(alive: readonly Heartbeat[]): Heartbeat | undefined {
   return alive.toSorted(byProgress)[0];
 }
@@ -229,7 +230,7 @@ function withoutHistory(situation: Situation): Heartbeat | string {
   const logs = earlierLogsOf(group, alive);
   const best = chooseBest(hasUnknownPast(group) ? logs : alive);
   if (best === undefined) return NONE_ALIVE;
-  // While all logs are empty, a new epoch goes to the master that has asked for it.
+  // While all logs are empty, a master that has asked for a new epoch stays the master.
   const master = alive.find(({ brokerId }) => brokerId === group.masterId);
   if (master?.minEpoch !== undefined && alive.every((it) => it.maxOffset === 0)) return master;
   // Do not wait if the best log has no epochs: it has never been in a group with elections.
@@ -279,24 +280,25 @@ export function findReasonToWait(group: BrokerGroup, setSize: number, requiredCo
 export function isOutdated({ group, alive }: Situation): boolean {
   const { masterEpoch, masterId, replicas, syncStateSetEpoch } = group;
   const { isBlank, requiredCopies } = safetyOf(group);
-  // Never with RocketMQ's brokers, because they would not ask for their ids again.
+  // A group with RocketMQ brokers is never outdated, because they would not ask for their ids again.
   if (isBlank || [...replicas.values()].some((it) => !it.startId && !it.isReplaced)) return false;
   const master = alive.find((it) => it.brokerId === masterId);
   const leads = master?.isMaster === true && master.masterEpoch === masterEpoch;
   if (leads && (master.setEpoch ?? 0) > syncStateSetEpoch) return true;
-  // Controllers that lose their data restart the set epochs, but not the master epochs.
+  // Controllers that lose their data count set epochs from 0 again, but continue the master epochs.
   const later = alive.filter(
     (it) =>
       (it === master ? it.masterEpoch : it.epoch) > masterEpoch ||
       ((it.seenMasterEpoch ?? 0) >= masterEpoch && (it.seenSetEpoch ?? 0) > syncStateSetEpoch),
   );
-  // If enough brokers agree, ignore the others, because a foreign store may have any epoch.
+  // If enough brokers agree with this state, ignore the others: a foreign store may have any epoch.
   const agreeing = alive.filter(
     (it) => it.logState === 'complete' && it.masterEpoch <= masterEpoch && !later.includes(it),
   );
   if (agreeing.length >= Math.max(1, requiredCopies)) return false;
   const isMajority = requiredCopies > 1 && later.length >= requiredCopies;
-  // A foreign store gets no role. So a single broker without a role counts only if no broker disagrees.
+  // A foreign store gets no role. So believe a single broker without a role only if no broker agrees
+  // with the controllers.
   const believed = later.filter(
     (it) => agreeing.length === 0 || it.isMaster || it.logState === 'complete',
   );
@@ -318,7 +320,7 @@ export function commandFor(now: Situation, choice: Choice | undefined, cause: Ca
   const lastEpoch = Math.max(group.masterEpoch, ...known) + skipped;
   const before = safetyOf(group);
   const wasWaiting = (before.isBlank ? requiredCopies : before.requiredCopies) > 0;
-  // A RocketMQ master does not know that it must wait while others are eligible, so keep none for it.
+  // Keep no eligible brokers for a RocketMQ master: it would confirm records without waiting for them.
   const keepsOthers = startId !== undefined && !acceptsLoss && !before.isBlank;
   const intact = earlierLogsOf(group, alive).filter(({ logState }) => logState !== 'mayLackTail');
   return {

@@ -21,7 +21,7 @@ export class Elections {
     this.#scanDueMs = parts.clock.monotonicMs() + parts.config.scanNotActiveBrokerInterval;
   }
 
-  /** Whether a long pause has just ended, so that senders may have given up on the arriving requests. */
+  /** Whether a long pause of this process has just ended, so that arriving requests may be stale. */
   get hasJustWoken(): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     return nowMs - this.#scanDueMs > LONG_PAUSE_MS || nowMs - this.#wokeMs < LONG_PAUSE_MS;

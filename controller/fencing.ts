@@ -18,9 +18,9 @@ export interface Brokers {
   readonly group: BrokerGroup;
   /** The registered brokers that are alive. */
   readonly alive: readonly Heartbeat[];
-  /** The time since a broker was last added to `alive`. */
+  /** Time since the last of the brokers in `alive` came alive. */
   readonly steadyMs?: number;
-  /** The highest confirm offset that was heard from a broker that is gone. */
+  /** The highest confirm offset that a broker reported before it died. */
   readonly confirmedByDead?: number;
 }
 
@@ -35,7 +35,8 @@ export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
 
 /** Whether a broker lacks records that a dead broker confirmed. Only a person may accept that loss. */
 export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffset }: Heartbeat) {
-  // Allow one byte, because a store without its tables reports one byte less.
+  // Tolerate one missing byte, because a store without its tables reports a log that is one byte
+  // shorter.
   return laggingMaxOf(group) > 0 && !mayConfirm(group) && maxOffset + 1 < confirmedByDead;
 }
 
@@ -52,8 +53,8 @@ export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   const proof = findProof(brokers);
   return alive.flatMap((broker) => {
     const hasAll = hadAll(group, broker) && broker.logState === 'complete';
-    // While brokers are eligible, the master needs no fence. If the master cannot save its epoch, it
-    // never reports the epoch, but its log does not grow either.
+    // While the group has eligible brokers, the master need not be fenced. A master that cannot save
+    // its epoch never reports the epoch, but its log does not grow either.
     const needsNoFence = hasEligible(group) && (hasAll || broker.brokerId === group.masterId);
     if (!isFenced(group, broker)) return needsNoFence ? broker : [];
     return hasAll || (proof !== undefined && byLog(broker, proof) >= 0)
@@ -62,7 +63,7 @@ export function markLagging(brokers: Brokers): readonly Heartbeat[] {
   });
 }
 
-/** Finds a log with every confirmed record. Any log that is at least as new has them too. */
+/** Finds a broker with every confirmed record. Any log that is at least as new has them too. */
 function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat | undefined {
   const fenced = alive
     .filter((it) => completeReplicas(group).includes(it.brokerId) && isFenced(group, it))
@@ -75,8 +76,8 @@ function findProof({ alive, group, steadyMs = OLD_COPY_MS }: Brokers): Heartbeat
     logs.find((it, older) => older >= laggingMaxOf(group) || hadAll(group, it));
   const certain = findAmong(intact.filter(({ logState }) => logState === 'complete'));
   if (certain !== undefined) return certain;
-  // Be careful with a restarted broker whose log is older: it was behind, or has an old copy of its
-  // store. A master that has confirmed records cannot have been behind.
+  // Distrust a restarted broker whose log is older than another: it was behind, or has an old copy of
+  // its store. A master that has confirmed records cannot have been behind.
   const trusted = intact.filter(
     (it) =>
       it.logState === 'complete' ||
@@ -105,7 +106,7 @@ export function mayConfirm(group: BrokerGroup): boolean {
   return group.masterId !== undefined && !hasEligible(group);
 }
 
-/** See `broker/failover/lag-warning.ts`. */
+/** Whether the broker warns that it may lag. See `broker/failover/lag-warning.ts`. */
 const warnsOfLag = ({ ownLogState }: Heartbeat): boolean => ownLogState !== undefined;
 
 const asLagging = (broker: Heartbeat): Heartbeat => ({ ...broker, logState: 'mayLackTail' });

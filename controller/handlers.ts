@@ -48,7 +48,8 @@ const ofBrokers = {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
     requireSameSite(election, broker);
-    // Reconnect to a new process: after a power cut, the old connection looks open and loses notices.
+    // Reconnect if the broker process is new: after a power cut, the old connection looks open but
+    // loses notices.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     elections.onHeartbeat(broker, connection);
     if (relay.isAsked(command) && !elections.hasJustWoken) {
@@ -247,7 +248,9 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
   },
 };
 
-/** Refuses a broker of another site, which would move these controllers to its generation for ever. */
+/**
+ * Refuses a broker of another site. It would move the controllers to that site's generation for ever.
+ */
 function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbeat>): void {
   const { siteName } = asker;
   const isMember = ({ brokerId = 0, startId }: Partial<Heartbeat>): boolean =>
@@ -259,7 +262,6 @@ function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbe
   throw new Failure('InvalidControllerRequest', `Cannot take a broker of ${siteName}: ${reason}`);
 }
 
-/** Throws a `Failure` if another broker has the id. */
 function requireOwnId({ group, live }: MasterElection, asker: Command<'register-broker'>): void {
   const { address, brokerId, brokerName } = asker;
   const name = `Broker id ${brokerId} of "${brokerName}"`;
@@ -286,7 +288,8 @@ function answerToElection(group: BrokerGroup, isNew = false) {
 function isRegistered(group: BrokerGroup, brokerId: number, startId: string | undefined): boolean {
   const replica = group.replicas.get(brokerId);
   if (replica?.startId !== undefined) return replica.startId === startId;
-  // Version 0.1 kept no start ids. In a group without a history, another broker has just got the id.
+  // Version 0.1 kept no start ids. But in a blank group, an id without a start id has just been given
+  // to another broker.
   return replica !== undefined && (startId === undefined || !safetyOf(group).isBlank);
 }
 

@@ -17,9 +17,9 @@ import { completeReplicas, safetyOf } from './safety.ts';
 
 /** If brokers time out repeatedly, their timeout grows by up to this factor. */
 const TIMEOUT_FACTOR_MAX = 8;
-/** After this long without a short silence, the brokers' normal timeout applies again. */
+/** If no broker has had a short silence for this long, the normal timeout applies again. */
 const SILENCE_MEMORY_MS = 60_000;
-/** A silence of more than this many timeouts counts as an outage, not as CPU starvation. */
+/** A silence of this many timeouts or more counts as an outage, not as CPU starvation. */
 const SHORT_SILENCE_TIMEOUTS = 3;
 /** RocketMQ's default, for brokers that send no timeout of their own. */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
@@ -49,7 +49,6 @@ export function heartbeatOf(header: RequestHeader<typeof controllerRequests, 'BR
   };
 }
 
-/** A process of a broker, with its last heartbeat. */
 interface Process extends Heartbeat {
   heardMs: number;
   /** The time since which heartbeats have arrived without a break. */
@@ -66,7 +65,7 @@ export class LiveBrokers {
   #processes: Process[] = [];
   /** How many times a broker came back soon after its timeout, and when that last happened. */
   #silences = { count: 0, lastMs: 0 };
-  /** The master's last heartbeat, and the epoch of the set at that time. */
+  /** The master's last heartbeat, and the epoch of the SyncStateSet at that time. */
   #ofMaster: { readonly heartbeat: Heartbeat; readonly setEpoch: number } | undefined;
 
   constructor(group: () => BrokerGroup | undefined, log?: Log) {
@@ -91,7 +90,7 @@ export class LiveBrokers {
     return this.alive.map(({ brokerId }) => brokerId);
   }
 
-  /** The process, even if it is not registered. */
+  /** Finds a process, even if it is not registered. */
   find({ brokerId, startId }: Partial<Heartbeat>): Process | undefined {
     return this.#processes.find((it) => it.brokerId === brokerId && it.startId === startId);
   }
@@ -122,7 +121,7 @@ export class LiveBrokers {
     return this.#end('closed', ({ connections }) => connections.size === 0);
   }
 
-  /** The highest confirm offset in the last heartbeats of the complete brokers that are gone. */
+  /** The highest confirm offset that any dead broker of `completeReplicas` last reported. */
   findConfirmedByDead(group: BrokerGroup): number {
     const dead = completeReplicas(group).filter((id) => !this.ids.includes(id));
     const heard = this.registered.filter(({ brokerId }) => dead.includes(brokerId));
@@ -174,7 +173,7 @@ export class LiveBrokers {
     if (count > 0) this.#log?.warn('Brokers are late again and again: they get more time', facts);
   }
 
-  /** The first short silence is free. Each further one doubles the timeout. */
+  /** The first short silence does not change the timeout. Each further one doubles it. */
   #timeoutOf({ timeoutMs }: Process): number {
     return timeoutMs * Math.min(TIMEOUT_FACTOR_MAX, 2 ** Math.max(0, this.#silences.count - 1));
   }

@@ -31,7 +31,6 @@ interface ControllerOptions {
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
-  /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
 

@@ -22,13 +22,13 @@ import { StalledMasters } from './stalled-masters.ts';
 /** How long a new leader waits for heartbeats before it treats a silent master as dead. */
 const GRACE_MS = 3000;
 const RETRY_MS = 3000;
-/** `maxMs` allows a master to learn of a requested hand-over, and to wait for its successor. */
+/** `maxMs` is enough for a master to learn of a requested hand-over and to wait for its successor. */
 const HAND_OVER = { maxMs: 8000, checkMs: 20 };
 const LOSSES = { silent: 'it is silent', closed: 'its connection is closed' };
 
 export class MasterElection {
   readonly live: LiveBrokers;
-  /** Counts the elections after the first, by the state of the master that they replaced. */
+  /** Number of elections after the first, by whether the replaced master was alive or lost. */
   readonly replacements = { alive: 0, lost: 0 };
   readonly #parts: ControllerParts;
   readonly #name: string;
@@ -38,7 +38,7 @@ export class MasterElection {
   #isElecting = false;
   /** Since when the group has needed a master, and the reason that was logged last. */
   #waiting: { sinceMs?: number; reason?: string } = {};
-  /** The successor that a person has requested for this epoch's master, while the request is open. */
+  /** The successor that a person has asked for, and the current epoch. Set while the request is open. */
   #wanted: { readonly brokerId: number; readonly masterEpoch: number } | undefined;
 
   constructor(parts: ControllerParts, brokerName: string) {
@@ -55,7 +55,6 @@ export class MasterElection {
     return !this.group && !this.#turn && this.live.alive.length === 0;
   }
 
-  /** Expires silent brokers, and starts an election if the group has no working master. */
   scan(pauseMs: number, ledMs: number): void {
     const [{ clock, node }, { group }] = [this.#parts, this];
     if (pauseMs > 0 || !node.isLeader) this.#stalled = new StalledMasters();
@@ -64,7 +63,6 @@ export class MasterElection {
     else void this.#begin(this.#findOccasion(group, ledMs));
   }
 
-  /** Called when brokers have died, or have lost their connection to this controller. */
   onLost(brokers: readonly Heartbeat[], why: keyof typeof LOSSES): void {
     const { log, node } = this.#parts;
     for (const { brokerName, brokerId, address } of brokers) {
@@ -73,7 +71,7 @@ export class MasterElection {
     if (node.isLeader && this.group && hasMaster(this.group, brokers)) void this.#begin({ why });
   }
 
-  /** Called for each heartbeat, which may complete the fencing or show that a notice was missed. */
+  /** Called for each heartbeat. It may complete the fencing, or show that the broker missed a notice. */
   onHeard(broker: Heartbeat): void {
     const { group } = this;
     if (!this.#parts.node.isLeader || group === undefined) return;
@@ -91,7 +89,7 @@ export class MasterElection {
     return this.#inTurn(() => this.#commit(command));
   }
 
-  /** Proposes a new SyncStateSet. A group without a history may be told to wait. */
+  /** Proposes a new SyncStateSet. A group without a history may be refused until all brokers follow. */
   alterSet(change: Omit<Command<'alter-sync-state-set'>, 'alive' | 'kind'>): Promise<BrokerGroup> {
     return this.#inTurn(async () => {
       await this.#parts.node.readBarrier();
@@ -179,7 +177,7 @@ export class MasterElection {
     return choice;
   }
 
-  /** Tells a broker the group's state. A broker that misses this asks for the master a little later. */
+  /** Tells a broker the group's state. A broker that misses the notice asks for the state later. */
   notify(group: BrokerGroup, { address, brokerName }: Heartbeat): void {
     const { client, config } = this.#parts;
     if (!config.notifyBrokerRoleChanged) return;

@@ -17,7 +17,8 @@ export function assemble(runtime: Runtime, config: ControllerConfig, own: Creden
   const sender = new PeerSender(clock, client);
   const groups = new BrokerGroups();
   const machine = {
-    // A bug can be contained here, because a command changes its group only in its last step.
+    // It is safe to continue after a bug here, because a command changes its group only in its last
+    // step.
     apply: (data: Buffer) =>
       internalErrors.attempt('a command of the Raft log', () =>
         groups.apply(JSON.parse(data.toString()) as Command),

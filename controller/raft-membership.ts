@@ -15,12 +15,12 @@ import type { ControllerParts } from './parts.ts';
 const OUTDATED = 'The controllers have changed: update controllerDLegerPeers of this one';
 const NO_LEADER =
   'This controller finds no leader, and controllerDLegerPeers differs from the stored members: start most of these. If they are gone for good, remove the data of all controllers';
-/** Election timeouts without a leader before a warning. A normal start or election needs fewer. */
+/** Warn after this many election timeouts without a leader. A normal start or election needs fewer. */
 const LEADERLESS_TIMEOUTS = 10;
 
 export class RaftMembership {
   readonly #parts: ControllerParts;
-  /** The present list of peers, if the members have matched it once. */
+  /** The configured list of peers, if the members have matched that list at least once. */
   #done: string | undefined;
   #warning: string | undefined;
   #ledMs: number;
@@ -30,7 +30,7 @@ export class RaftMembership {
     this.#ledMs = parts.clock.monotonicMs();
   }
 
-  /** Call it regularly. */
+  /** Starts the next membership change, if one is needed. Call this regularly. */
   reconcile(): void {
     const { config, log, node } = this.#parts;
     const [list, members] = [textOf(peersOf(config)), textOf(node.members)];

@@ -31,7 +31,7 @@ export class Relay {
     return remark === FOR_LEADER && !this.#node.isLeader;
   }
 
-  /** Forwards a request unless `isLate`: a request that a master has given up must not take effect. */
+  /** Forwards a request unless `isLate`: a request that its sender has abandoned must have no effect. */
   async ask({ command: { code, fields, body }, connection, name }: Asked, isLate: () => boolean) {
     const [client, leader] = [this.#clientFor(this), this.#node.leader];
     try {
@@ -48,7 +48,7 @@ export class Relay {
     return NO_ANSWER;
   }
 
-  /** Forwards a heartbeat on a connection that closes with the broker's, so the leader sees a crash. */
+  /** Forwards a heartbeat on a connection that closes with `connection`, so the leader sees a crash. */
   passHeartbeat({ code, fields }: Command, connection: object): void {
     const [client, leader] = [this.#clientFor(connection), this.#node.leader];
     if (leader) client.notify(leader.address, { code, fields }).catch(() => undefined);

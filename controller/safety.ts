@@ -2,15 +2,15 @@
  * Tracks which brokers have every confirmed record: the SyncStateSet and the eligible brokers. The
  * master may announce that up to `laggingMax` of them are behind (`fencing.ts`).
  *
- * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So brokers that
- * leave so small a set, or that an election leaves out of it, still have every confirmed record. They
- * are eligible: the controllers may elect them. The master confirms again only after it has learned
- * that no eligible broker is left.
+ * A master confirms nothing while its SyncStateSet is smaller than `requiredCopies`. So if brokers
+ * leave the set or an election leaves them out, and the remaining set is that small, these brokers
+ * still have every confirmed record. They are eligible: the controllers may elect them. The master
+ * confirms again only after it has learned that no eligible broker is left.
  */
 import { Failure } from '../protocol/mod.ts';
 import type { BrokerGroup, Command, Safety } from './commands.ts';
 
-/** A group without a valid `safety` is treated as RocketMQ treats it. */
+/** If the group has no valid `safety`, returns values that give RocketMQ's behaviour. */
 export function safetyOf(group: BrokerGroup): Safety {
   const { masterEpoch, safety, syncStateSetEpoch } = group;
   if (safety?.syncStateSetEpoch === syncStateSetEpoch) return safety;
@@ -35,7 +35,7 @@ export function completeReplicas(group: BrokerGroup): number[] {
   );
 }
 
-/** Only the master changes the set. The checks run in RocketMQ's order, to give the same codes. */
+/** Applies the master's change of the set. The checks have RocketMQ's order, to give the same codes. */
 export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sync-state-set'>) {
   const { syncStateSet: next, alive, masterId, requiredCopies } = command;
   const { syncStateSet: present, brokerName, replicas } = group;
@@ -58,7 +58,8 @@ export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sy
   if (!next.includes(masterId)) {
     return new Failure('AlterSyncStateSetFailed', `The master is missing from ${shown}`);
   }
-  // Keep the set epoch if the set is unchanged, because version 0.1 refuses that command.
+  // Keep the set epoch if the set is unchanged, because controllers of version 0.1 refuse such a
+  // command.
   const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
   const after = safetyAfterChange(group, next, requiredCopies);
   // Keep the old `laggingMax` while brokers are eligible: the master's value covers only its members.
@@ -73,7 +74,6 @@ const FENCES = [
   ['syncStateSetEpoch', 'FencedSyncStateSetEpoch', 'The epoch of the set'],
 ] as const;
 
-/** The safety state after the master has changed the set or the number of required copies. */
 export function safetyAfterChange(group: BrokerGroup, set: readonly number[], requiredCopies = 0) {
   const before = safetyOf(group);
   const isTooSmall = set.length < requiredCopies;

@@ -10,7 +10,9 @@ import type { Heartbeat } from './live-brokers.ts';
 import { safetyOf } from './safety.ts';
 
 const WAIT_MS = 750;
-/** Wait before replacing a master that lost its replicas. It is short: the master has already waited. */
+/**
+ * Delay before replacing a master that lost its replicas. It is short: the master has already waited.
+ */
 const WAIT_AFTER_LOSS_MS = 250;
 const WAIT_MS_MAX = 30_000;
 const TRIED_MAX = 32;
@@ -22,7 +24,7 @@ export class StalledMasters {
   /** The last master epoch that had enough replicas. */
   #servedEpoch: number | undefined;
 
-  /** Call it regularly while the group has a live master. Returns the broker to try next. */
+  /** Returns the broker to try next as master. Call this regularly while the master is alive. */
   findSuccessor(group: BrokerGroup, alive: readonly Heartbeat[], nowMs: number) {
     const { masterEpoch, masterId = 0 } = group;
     const isServing = safetyOf(group).eligible.length === 0;

@@ -3,7 +3,7 @@ export interface Primary {
   readonly address: string;
   /** The epoch of the broker that has reported this address. */
   readonly epoch: number;
-  /** Whether this is a guess: this site may have missed a new master or topic at the other site. */
+  /** Whether the route is a guess: this site may have missed a new master or topic of the other site. */
   readonly isGuessed: boolean;
 }
 
@@ -14,7 +14,7 @@ export interface BrokerGroup {
   readonly addresses: Map<number, string>;
   enableActingMaster: boolean;
   zoneName: string | undefined;
-  /** Set at a standby site. The routes then lead to this primary. */
+  /** Set if this site is the standby. The routes then lead to the address in this field. */
   primary?: Primary | undefined;
   siteName?: string | undefined;
   otherSiteAddr?: string | undefined;
@@ -24,7 +24,6 @@ export interface BrokerGroup {
 
 type Named = Pick<BrokerGroup, 'cluster' | 'brokerName'>;
 
-/** By cluster, then by name. */
 export function compareGroups(one: Named, other: Named): number {
   const key = one.cluster === other.cluster ? 'brokerName' : 'cluster';
   return Number(one[key] > other[key]) - Number(one[key] < other[key]);

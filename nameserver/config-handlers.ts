@@ -23,7 +23,7 @@ export function configHandlers(
   | 'GET_NAMESRV_CONFIG'
 > {
   const { kv, config } = parts;
-  // Changes take turns, because each one writes and syncs the whole file.
+  // Run one change per event loop turn, because each change writes and syncs the whole file.
   const changes = new TurnQueue<Record<string, never>>(parts.clock, () => 1);
   const save = (change: () => void) =>
     changes.run(() => {

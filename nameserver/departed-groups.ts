@@ -9,7 +9,7 @@
 import type { QueueData, TopicQueueMappingInfo } from '../protocol/bodies/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
 
-/** Time for which a primary may be only restarting. Its clients keep their routes meanwhile. */
+/** For this long, a departed primary may be only restarting. Its clients keep their routes. */
 const RESTART_MS = 10_000;
 const FORGET_MS = 86_400_000;
 
@@ -36,7 +36,6 @@ export class DepartedGroups {
     this.#routes = routes;
   }
 
-  /** The departed groups that belong in routes now. */
   get shown(): Departed[] {
     return [...this.#all.values()].filter((one) => this.#isShown(one));
   }
@@ -68,7 +67,7 @@ export class DepartedGroups {
     }
   }
 
-  /** Call it every few seconds. */
+  /** Forgets groups that have long been unused. Call this every few seconds. */
   age(nowMs: number): void {
     for (const [name, one] of this.#all) {
       one.unusedSinceMs = this.#isShown(one) ? undefined : (one.unusedSinceMs ?? nowMs);

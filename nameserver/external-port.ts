@@ -27,7 +27,7 @@ export const EXTERNAL_CODES: ReadonlySet<number> = new Set(
   SERVED.map((name) => nameServerRequests[name].code),
 );
 
-/** The addresses for the client of `connection`; undefined if it gets the brokers' own addresses. */
+/** The external addresses if `connection` came through the external port; otherwise undefined. */
 export function findExternalAddresses(
   { config }: NameServerParts,
   connection: ServerConnection,

@@ -5,8 +5,8 @@
  * asking.
  *
  * A client that comes back has found no better name server, and each dead name server costs it a failed
- * lookup. So that client may stay. Clients are identified by host. If the host table is full, new hosts
- * stay.
+ * lookup. So its connection is left open. Clients are identified by host. If the host table is full,
+ * the connections of new hosts are left open.
  */
 import type { ServerConnection } from '../remoting/mod.ts';
 import { hasAny, type Timer } from '../runtime/mod.ts';
@@ -16,9 +16,9 @@ import type { RouteAnswer } from './route-answer.ts';
 
 /** A connection is closed after this quiet time, because a client asks for all its topics in a row. */
 const QUIET_MS = 1000;
-/** How long a host's clients are sent away. All clients of a host ask within this time. */
+/** How long the connections of a host are closed. All clients of a host ask within this time. */
 const LEAVE_MS = 35_000;
-/** How long a host may stay. After that it may have new clients, or the primary may be back. */
+/** How long a host is remembered. After that it may have new clients, or the primary may be back. */
 const STAY_MS = 1_800_000;
 const HOSTS_MAX = 65_536;
 

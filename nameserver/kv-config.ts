@@ -41,7 +41,6 @@ export class KvConfig {
     return this.#table.get(namespace)?.get(key);
   }
 
-  /** All keys and values of a namespace; undefined if it has none. */
   findNamespace(namespace: string): ReadonlyMap<string, string> | undefined {
     const entries = this.#table.get(namespace);
     return entries === undefined || entries.size === 0 ? undefined : entries;
@@ -51,7 +50,7 @@ export class KvConfig {
     return [...this.#table.values()].reduce((sum, entries) => sum + entries.size, 0);
   }
 
-  /** The change is durable on return. If this throws `DiskError`, nothing has changed. */
+  /** If this throws a `DiskError`, nothing has changed. */
   put(namespace: string, key: string, value: string): void {
     if (this.size >= ENTRIES_MAX && this.find(namespace, key) === undefined) {
       throw new Failure('InvalidParameter', `Cannot keep more than ${ENTRIES_MAX} keys`);
@@ -60,7 +59,6 @@ export class KvConfig {
     this.#replace(namespace, entries);
   }
 
-  /** Like `put`. The key need not exist. */
   delete(namespace: string, key: string): void {
     if (this.find(namespace, key) === undefined) return;
     const entries = new Map(this.#table.get(namespace));

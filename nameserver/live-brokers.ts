@@ -43,7 +43,6 @@ export class LiveBrokers {
     this.#brokers.delete(keyOf(cluster, brokerAddr));
   }
 
-  /** Notes a heartbeat. Does nothing for an unknown broker. */
   touch(cluster: string, brokerAddr: string, nowMs: number): void {
     const broker = this.find(cluster, brokerAddr);
     if (broker !== undefined) broker.lastSeenMs = nowMs;
@@ -62,7 +61,7 @@ export class LiveBrokers {
   }
 }
 
-/** Unique, whatever characters the names contain. */
+/** The length prefix makes the key unique, whatever characters the names contain. */
 function keyOf(cluster: string, brokerAddr: string): string {
   return `${cluster.length} ${cluster} ${brokerAddr}`;
 }

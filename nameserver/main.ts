@@ -37,7 +37,6 @@ const MEMORY_PER_ROUTE_ENTRY = 1024;
 export interface NameServerOptions {
   /** The properties file of the name server. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
-  /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
 
@@ -47,7 +46,6 @@ export interface NameServer extends AsyncDisposable {
   readonly registry: MetricsRegistry;
   /** For tools in the same process. */
   readonly routes: Routes;
-  /** Whether the name server answers requests for routes. */
   ready(): boolean;
   close(): Promise<void>;
 }

@@ -1,7 +1,8 @@
 /**
  * The few broker groups from which one group copies users (ADR 77). The groups of a cluster are sorted
- * by name, and the first follows the last. The neighbours of a group are the groups at the distances
- * 1, 2, 3, 4, 8, 16 and so on. So each of 1,000 groups asks 11, and a change needs at most ten steps.
+ * by name, and the first follows the last. The neighbours of a group are the groups at the distances 1,
+ * 2, 3, 4, 8, 16 and so on. So each of 1,000 groups asks 11 others, and a change reaches all groups in
+ * at most ten steps.
  */
 import { NEAREST_NEIGHBOURS } from '../protocol/mod.ts';
 import { type BrokerGroup, compareGroups } from './broker-group.ts';
@@ -27,7 +28,7 @@ export function findNeighbours(routes: Routes, cluster: string, brokerName: stri
   return { groups, clusters, departed: routes.departed };
 }
 
-/** Counts by binary search the leading groups for which `isBefore` holds. It must hold for no others. */
+/** Counts the groups for which `isBefore` holds, by binary search. They must come first in `groups`. */
 function countWhile(groups: readonly BrokerGroup[], isBefore: (group: BrokerGroup) => boolean) {
   let [low, high] = [0, groups.length];
   while (low < high) {

@@ -65,7 +65,6 @@ export function withinZone(zoneName: string, { groups, queues }: RouteAnswer): R
   return { groups: kept, queues: queues.filter(({ brokerName }) => names.has(brokerName)) };
 }
 
-/** Keeps the groups that outside clients can reach; undefined if there is none. */
 export function fromOutside(
   answer: RouteAnswer,
   external: ExternalAddresses,

@@ -102,7 +102,7 @@ export function routeHandlers(
   };
 }
 
-/** Caches each list until the routes change. The answers are spread over several turns. */
+/** Caches each topic list until the routes change, and spreads large answers over several turns. */
 function sharedLists({ clock, routes }: NameServerParts) {
   const queue = new TurnQueue<{ body: Buffer }>(
     clock,
@@ -166,7 +166,6 @@ function membersFor(parts: NameServerParts, connection: ServerConnection): Membe
   return external === undefined ? parts.routes : externalMembers(parts.routes, external);
 }
 
-/** Whether routes are served: always, or only after all brokers have had time to register. */
 export function isReady({ config, clock, startMs }: NameServerParts): boolean {
   if (!config.needWaitForService) return true;
   return clock.monotonicMs() - startMs >= config.waitSecondsForService * 1000;

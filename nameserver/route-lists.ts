@@ -17,7 +17,7 @@ const unitTests: Readonly<Record<UnitKind, (flag: number) => boolean>> = {
   subscribedOutside: (flag) => (flag & (UNIT | UNIT_SUBSCRIPTION)) === UNIT_SUBSCRIPTION,
 };
 
-/** Standard JSON. Java writes the ids without quotes, but every client reads both. */
+/** Encodes standard JSON. RocketMQ writes the broker ids without quotes, but clients read both forms. */
 export function clusters({ clusters: names, departed, groups }: Members): Buffer {
   const all = [...groups.values(), ...(departed?.shown ?? []).map(({ group }) => group)];
   const primaries = all.flatMap(({ brokerName, primary }) =>
@@ -54,7 +54,7 @@ export function unitTopics({ topics }: Routes, kind: UnitKind): string[] {
     .map(([topic]) => topic);
 }
 
-/** Lists cluster and broker names, which are topics too. Clients ask `brokerAddr` for the others. */
+/** Lists cluster and broker names, which are topics too. Clients get the rest from `brokerAddr`. */
 export function systemTopics({ clusters: all, groups }: Members): TopicList {
   const names = [...all].flatMap(([cluster, brokers]) => [cluster, ...brokers]);
   const [group] = groups.values();

@@ -44,7 +44,7 @@ export interface BrokerRegistration extends BrokerIdentity {
   readonly haServerAddr: string;
   readonly zoneName: string | undefined;
   readonly timeoutMs: number | undefined;
-  /** Undefined if the broker lacks this feature. It is then off, and no slave registers topics. */
+  /** Undefined if the broker does not know acting masters. No slave registers topics in that case. */
   readonly enableActingMaster: boolean | undefined;
   readonly dataVersion: DataVersion;
   /** True if the broker has more topics than this registration lists. */
@@ -97,14 +97,14 @@ export class Routes {
   readonly topics = new Map<string, Map<string, QueueData>>();
   readonly groups = new Map<string, BrokerGroup>();
   readonly clusters = new Map<string, Set<string>>();
-  /** Topic → broker name → logical queues on the broker, while the topic has queues there. */
+  /** Topic → broker name → logical queues. An entry is removed with the broker's queues of the topic. */
   readonly mappings = new Map<string, Map<string, TopicQueueMappingInfo>>();
   readonly departed: DepartedGroups = new DepartedGroups(this);
 
   /** Grows whenever a list of topics may have changed. */
   listVersion = 0;
 
-  /** Number of brokers and topics that were dropped at the limit since this was last logged. */
+  /** Number of brokers and topics that `entriesMax` has excluded since the count was last logged. */
   leftOutCount = 0;
   /** Total number of queue entries in all topics. */
   entryCount = 0;
@@ -120,7 +120,6 @@ export class Routes {
     this.entriesMax = entriesMax;
   }
 
-  /** By cluster, then by name. */
   get sortedGroups(): readonly BrokerGroup[] {
     return (this.#sortedGroups ??= [...this.groups.values()].sort(compareGroups));
   }
@@ -202,7 +201,6 @@ export class Routes {
     });
   }
 
-  /** The brokers whose heartbeat timeout has passed at `nowMs`, and their connections. */
   expired(nowMs: number): { readonly broker: BrokerIdentity; readonly channel?: object }[] {
     return this.live.expired(nowMs).map((broker) => ({
       broker: this.#identityOf(broker),
@@ -234,7 +232,6 @@ export class Routes {
     for (const data of queueDatas) this.#setQueues(topic, data);
   }
 
-  /** Removes a topic from the routes of a cluster, or of all clusters if none is named. */
   deleteTopic(topic: string, cluster?: string): void {
     changeState(() => {
       this.listVersion++;
@@ -246,7 +243,7 @@ export class Routes {
     });
   }
 
-  /** Brokers have their own limit, so that a new master can register at the topic limit. */
+  /** Brokers have a separate limit, so that a new master can register even if topics fill the table. */
   #lacksRoomFor({ brokerAddr, cluster }: BrokerIdentity): boolean {
     const isFull = this.live.size * ENTRIES_A_BROKER >= this.entriesMax;
     if (!isFull || this.live.find(cluster, brokerAddr) !== undefined) return false;
@@ -267,7 +264,7 @@ export class Routes {
 
   /**
    * Keeps only one site's brokers in a group, because both sites use the same ids. Only a master from
-   * the other site replaces them. If they stay, returns the name of their site.
+   * the other site replaces the registered brokers. If they stay, returns the name of their site.
    */
   #keepOneSite(
     group: BrokerGroup | undefined,
@@ -420,7 +417,7 @@ export class Routes {
     return { masterAddr, haServerAddr: entry.haServerAddr };
   }
 
-  /** Adds the id that the group has for the address; -1 if the group does not know it. */
+  /** Returns the broker with its id in the group; the id is -1 if the group lacks the address. */
   #identityOf({ cluster, brokerName, brokerAddr }: LiveBroker): BrokerIdentity {
     for (const [brokerId, address] of this.groups.get(brokerName)?.addresses ?? []) {
       if (address === brokerAddr) return { cluster, brokerName, brokerAddr, brokerId };
@@ -437,7 +434,6 @@ export function minId({ addresses }: BrokerGroup): number {
 /** Registers a broker under its id; returns whether the id was free. */
 function assignId({ addresses }: BrokerGroup, { brokerAddr, brokerId }: BrokerIdentity): boolean {
   for (const [id, address] of addresses) {
-    // A slave that became master, or a master that became slave, gives up its old id.
     if (address === brokerAddr && id !== brokerId) addresses.delete(id);
   }
   const isFree = !addresses.has(brokerId);
@@ -445,7 +441,7 @@ function assignId({ addresses }: BrokerGroup, { brokerAddr, brokerId }: BrokerId
   return isFree;
 }
 
-/** Only a broker that decides the routes of its group may report on the other site. */
+/** Stores what the group knows of the sites. Only a master or a standby may report on the other site. */
 function noteSites(group: BrokerGroup, registration: BrokerRegistration): void {
   const { brokerId, otherSiteAddr, otherSiteGroups = '', primaryAddr, siteName } = registration;
   group.siteName ??= siteName;

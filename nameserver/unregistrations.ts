@@ -26,7 +26,6 @@ export class Unregistrations {
     this.#onChange = onChange;
   }
 
-  /** Returns false if there is no room. */
   submit(broker: BrokerIdentity): boolean {
     if (this.#waiting.length >= this.#capacity) return false;
     if (this.#waiting.push(broker) === 1) this.#clock.endOfTurn(() => this.flush());

@@ -155,7 +155,6 @@ export function decodeMessage(bytes: Buffer): Message {
   return { ...head, entries } as unknown as Message;
 }
 
-/** Decodes the body of a request, or throws the `Failure` that refuses it. */
 export function requireMessage<Decoded>(decode: (bytes: Buffer) => Decoded, body: Buffer): Decoded {
   try {
     return decode(body);

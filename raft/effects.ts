@@ -24,7 +24,6 @@ export interface Effects {
   readonly reads: readonly number[];
 }
 
-/** Why a proposal was refused. */
 export type Refusal = 'NotLeader' | 'HandingOver' | 'ChangeUnderWay' | { readonly invalid: string };
 
 export interface Proposed {

@@ -20,7 +20,7 @@ export class FollowerProgress {
   next: number;
   /** The newest commit index that was sent to the follower. */
   sentCommit = 0;
-  /** The newest round that the follower has answered. */
+  /** The newest heartbeat round that the follower has answered. */
   round = 0;
   /** Number of consecutive rejections of entries that the follower had accepted before. */
   #doubts = 0;
@@ -31,7 +31,6 @@ export class FollowerProgress {
   readonly #inFlightMax: number;
   /** The last index of each append without an answer, oldest first. */
   #inFlight: number[] = [];
-  /** Ticks since the snapshot was sent. */
   #installTicks = 0;
 
   constructor(next: number, inFlightMax: number) {
@@ -39,7 +38,6 @@ export class FollowerProgress {
     this.#inFlightMax = inFlightMax;
   }
 
-  /** Called when the follower has lost its log. */
   onDataLost(next: number): void {
     this.match = 0;
     this.#doubts = 0;

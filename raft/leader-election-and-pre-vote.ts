@@ -26,7 +26,6 @@ export class Election {
     this.isTransfer = kind === 'transfer';
   }
 
-  /** Only the first answer of a voter counts. */
   add(from: string, isGranted: boolean, mayLackEntries = false): void {
     if (this.#votes.has(from)) return;
     this.#votes.set(from, isGranted);

@@ -40,12 +40,11 @@ export class Leadership {
     this.updateFollowers();
   }
 
-  /** Whether another member holds the log up to `index`, and counts for a quorum. */
+  /** Whether another member has the log up to `index`, and is not marked `isBehind`. */
   isCaughtUp(id: string, index: number): boolean {
     return this.#quorumValue(id, 'match') >= index;
   }
 
-  /** Adds and removes followers to match the current members. */
   updateFollowers(): void {
     const ids = new Set(this.#log.members.map(({ id }) => id));
     ids.delete(this.#options.id);
@@ -59,7 +58,6 @@ export class Leadership {
     }
   }
 
-  /** Advances the time by one tick. Each tick makes a heartbeat due. */
   tick(): void {
     if (this.transfer && --this.transfer.ticksLeft === 0) this.transfer = undefined;
     for (const follower of this.#followers.values()) {
@@ -68,7 +66,7 @@ export class Leadership {
     this.#isHeartbeatDue = true;
   }
 
-  /** Whether a majority answered since the last call. Members that are behind do not count. */
+  /** Whether a majority has answered since the last call. Members marked `isBehind` do not count. */
   checkQuorum(): boolean {
     const isActive = (id: string): boolean =>
       id === this.#options.id || this.#followers.get(id)?.isActive === true;
@@ -112,9 +110,7 @@ export class Leadership {
     return [...this.#followers].filter(([, follower]) => mayLack(follower)).map(([id]) => id);
   }
 
-  /**
-   * Whether a member that lost its data has the whole log again and needs a new entry to prove it.
-   */
+  /** Whether a member that lost its data has the whole log, and needs a new entry to end `isBehind`. */
   needsCatchUpEntry(commit: number): boolean {
     const { lastIndex } = this.#log;
     const waits = ({ isBehind, match }: FollowerProgress): boolean =>
@@ -140,7 +136,6 @@ export class Leadership {
     return ready.map(({ ticket }) => ticket);
   }
 
-  /** All messages that are due now. */
   messages(commit: number): Message[] {
     const messages = [...this.#followers].flatMap(([id, follower]) =>
       this.#messagesTo(id, follower, commit),

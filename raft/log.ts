@@ -69,7 +69,7 @@ export class RaftLog {
     );
   }
 
-  /** Returns entries from `first` to `last`. Stops at `bytesMax`, but returns at least one. */
+  /** Returns the entries from `first` to `last`. Stops at `bytesMax`, but returns at least one. */
   slice(first: number, last: number, bytesMax = Number.POSITIVE_INFINITY): Entry[] {
     const from = first - this.#snapshot.index - 1;
     const to = last - this.#snapshot.index;

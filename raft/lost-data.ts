@@ -29,7 +29,7 @@ export function voteIn(message: Message, { isBehind }: Vote, isNew: boolean): Vo
     : vote;
 }
 
-/** Whether the leader belongs to another group: it has a later term at an index committed here. */
+/** Whether the leader is of another group: it has a later term at an index that this node committed. */
 export function isOfOtherGroup(
   message: AppendEntries | InstallSnapshot,
   commit: Pick<Entry, 'index' | 'term'>,

@@ -25,8 +25,8 @@ export function isMajority(members: readonly Member[], agrees: (id: string) => b
 }
 
 /**
- * Returns why the change from `before` to `after` is not safe in one step, if it is not. The old and
- * the new majority certainly overlap only if at most one voter differs.
+ * Returns why the change from `before` to `after` is not safe in one step; undefined if it is safe. The
+ * old and the new majority certainly overlap only if at most one voter differs.
  */
 export function refusalOfChange(
   before: readonly Member[],

@@ -78,7 +78,7 @@ export interface AppendEntries extends Envelope {
   readonly commit: number;
   /** The last entry that the leader has. */
   readonly lastIndex: number;
-  /** The answer repeats the round, which proves that the sender was still the leader in that round. */
+  /** The heartbeat round. An answer with this round proves that the sender still led in that round. */
   readonly round: number;
 }
 

@@ -76,7 +76,7 @@ export class RaftNode {
   #isClosed = false;
   #lastTermAndLeader = '';
 
-  /** Throws a `DiskError` if its file cannot be read. */
+  /** Throws a `DiskError` if the file at `options.path` cannot be read. */
   constructor(runtime: Runtime, machine: StateMachine, options: RaftNodeOptions) {
     const { disk, clock } = runtime;
     const { path, members, heartbeatMs } = options;
@@ -103,12 +103,10 @@ export class RaftNode {
     return this.#raft.isLeader;
   }
 
-  /** Whether this node has lost its data, and has not caught up yet. */
   get isBehind(): boolean {
     return this.#raft.vote.isBehind === true;
   }
 
-  /** Whether this node leads, or follows a leader and has caught up. */
   get isInQuorum(): boolean {
     return this.leader !== undefined && !this.isBehind;
   }
@@ -125,7 +123,6 @@ export class RaftNode {
     return this.#raft.members;
   }
 
-  /** Whether another member has all committed entries; false unless this node is the leader. */
   isCaughtUp(id: string): boolean {
     return this.#raft.isCaughtUp(id);
   }
@@ -149,7 +146,6 @@ export class RaftNode {
     return this.#waitFor(this.#raft.propose(data));
   }
 
-  /** Changes the members of the group. At most one voter may be added or removed. */
   async changeMembers(members: readonly Member[]): Promise<void> {
     await this.#waitFor(this.#raft.changeMembers(members));
   }
@@ -246,7 +242,9 @@ export class RaftNode {
     if (this.#isClosed) this.#storage.close();
   }
 
-  /** Messages wait until the data is durable, so a full disk only makes this node silent. */
+  /**
+   * Retries until the data is durable. Messages wait for that, so a full disk only silences this node.
+   */
   async #save(effects: Effects): Promise<void> {
     const { vote, snapshot, entries } = effects;
     if (vote === undefined && snapshot === undefined && entries.length === 0) return;

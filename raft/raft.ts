@@ -165,9 +165,7 @@ export class Raft {
     return proposed;
   }
 
-  /**
-   * ReadIndex: `ticket` appears in `Effects.reads` once a majority has confirmed the leadership.
-   */
+  /** ReadIndex: `ticket` appears in `Effects.reads` once a majority has confirmed the leadership. */
   read(ticket: number): Refusal | undefined {
     if (this.#leadership === undefined) return 'NotLeader';
     this.#leadership.read(ticket);
@@ -201,7 +199,6 @@ export class Raft {
     if (this.#log.termAt(index) === term) this.#saved = Math.max(this.#saved, index);
   }
 
-  /** Returns undefined if there is nothing to do. */
   takeEffects(): Effects | undefined {
     const reads = this.#advanceLeadership();
     const own = this.#leadership?.messages(this.#commit) ?? [];
@@ -272,7 +269,6 @@ export class Raft {
     return true;
   }
 
-  /** Whether this member has never stored anything. */
   get #isNew(): boolean {
     const isEmpty = this.term === 0 && this.#log.lastIndex === 0;
     return isEmpty && isVoter(this.#log.members, this.#options.id);

@@ -66,7 +66,7 @@ export class RaftStorage {
     const file = disk.open(path, 'existing');
     const storage = new RaftStorage(disk, path, file, end);
     if (isZero(bytes.subarray(end))) storage.#reservedEnd = bytes.length;
-    // Cut off these bytes: they belong to a batch that was never acknowledged.
+    // Cut off the bytes after `end`: they belong to a batch that was never acknowledged.
     else file.resize(end);
     return { storage, stored };
   }
@@ -82,7 +82,7 @@ export class RaftStorage {
     return this.#end;
   }
 
-  /** Resolves when all is durable. After a rejection with a `DiskError`, the call may be repeated. */
+  /** Resolves when the data is durable. After a `DiskError`, the call may be repeated. */
   save({ vote, entries }: ToSave): Promise<void> {
     const rows = [...(vote === undefined ? [] : [rowOfVote(vote)]), ...entries.map(rowOfEntry)];
     const batch = rows.flatMap((row) => encode(row, this.#end));

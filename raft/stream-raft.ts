@@ -3,9 +3,11 @@
  * `Raft`, it is a pure state machine, but it only holds elections. The driver streams the log from the
  * leader to the followers, uses byte offsets as indexes, and must keep these rules:
  *
- * - A follower takes bytes only from `leaderToFollow` in `term`, after it has cut what that leader
- *   lacks. When the leader or term changes, the follower stops before any further message is sent.
- * - A leader appends an entry at the start of its term, and commits nothing before a majority has it.
+ * - A follower takes bytes only from `leaderToFollow` in `term`, after it has truncated the bytes that
+ *   this leader lacks. When the leader or term changes, the follower stops before any further message
+ *   is sent.
+ * - A leader appends an entry at the start of its term, and commits nothing before a majority has that
+ *   entry.
  *
  * Followers acknowledge what they have written, without a sync. So a node may have lost entries in a
  * power cut, or its whole disk. Its vote then does not show that the candidate has all committed
@@ -37,7 +39,7 @@ const UNFIT_TIMEOUTS = 4;
  * start of each term, so on slow disks a shorter wait would end every term.
  */
 const NEW_TERM_TIMEOUTS = 5;
-/** Number of saves on other nodes that a node waits for after its own: a vote, and two logs' terms. */
+/** After its own save, a node waits for this many saves on other nodes: one vote and two log terms. */
 const SAVES_AWAITED = 3;
 /** Maximum number of election timeouts by which one very slow save may delay a campaign. */
 const SAVES_TIMEOUTS_MAX = 10;
@@ -85,7 +87,7 @@ export class StreamRaft {
   #leaderlessTicks = 0;
   #hasSeenData = false;
 
-  /** `vote.isBehind` means that the node has found no saved vote. */
+  /** `vote.isBehind` means that the node found no saved vote on its disk. */
   constructor(options: StreamRaftOptions, log: StreamedLog, vote: Vote) {
     this.#options = options;
     this.#log = log;
@@ -125,7 +127,7 @@ export class StreamRaft {
     return this.#followers !== undefined;
   }
 
-  /** On a leader: whether no majority has answered for an election timeout, so that another may lead. */
+  /** On a leader: whether no majority has answered for an election timeout. Another node may lead. */
   get mayBeDeposed(): boolean {
     const { electionTicks, members } = this.#options;
     return !isMajority(
@@ -139,13 +141,13 @@ export class StreamRaft {
     return this.isLeader || this.#isBehind ? undefined : this.leader;
   }
 
-  /** On a leader: whether that follower answers, and could serve as the leader. */
+  /** On a leader: whether follower `id` answers, and could serve as the leader. */
   isFit(id: string): boolean {
     const follower = this.#followers?.get(id);
     return follower?.isFit === true && follower.silentTicks <= 3 * this.#options.heartbeatTicks;
   }
 
-  /** On a leader: whether clients can find that follower. */
+  /** On a leader: whether clients can find follower `id`. */
   isListed(id: string): boolean {
     return this.#followers?.get(id)?.isListed === true;
   }

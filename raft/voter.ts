@@ -24,12 +24,10 @@ export interface VoterOptions {
 export interface VoterRules {
   readonly members: () => readonly Member[];
   readonly position: () => LogPosition;
-  /** The term of the next campaign. */
   readonly nextTerm: () => number;
   readonly mayVoteFor: (request: VoteRequest) => boolean;
   readonly isWon: (election: Election) => boolean;
   readonly onElected: () => void;
-  /** Called when this node becomes a follower. It may have been the leader before. */
   readonly onFollower: () => void;
   /** Queues a message, which may be sent only when the vote is durable. */
   readonly send: (message: VoteRequest | VoteAnswer) => void;
@@ -41,7 +39,6 @@ export class Voter {
   #election: Election | undefined;
   #timeoutTicks: number;
   vote: Vote;
-  /** The node that leads in this term, if it is known. */
   leader: string | undefined;
   /** Ticks since the last message of a leader, or of a candidate that got this node's vote. */
   elapsedTicks = 0;

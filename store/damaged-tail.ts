@@ -57,7 +57,9 @@ export class DamagedTail {
     this.#timer?.cancel();
   }
 
-  /** Registers the records up to the next damage. Returns whether to wait for its repair. */
+  /**
+   * Registers the records up to the next damage. Returns whether to wait for the repair of that damage.
+   */
   #advance(): boolean {
     const { appender, dispatch, log, repair, replay } = this.#parts;
     const add = (record: ScannedRecord): void => {

@@ -69,7 +69,7 @@ export type AppendStatus =
   | 'stored'
   /** The disk is full or failed, or the store is closed. */
   | 'notWritable'
-  /** The owner of the store refuses messages. */
+  /** The store is fenced, for example because the broker is not the master. */
   | 'fenced'
   /** Too many messages wait for confirmation, or damage found at startup is not repaired yet. */
   | 'busy'
@@ -95,7 +95,7 @@ export class Appended {
   uniqueKey: Buffer = EMPTY;
   uniqueKeyStart = 0;
   uniqueKeyEnd = 0;
-  /** The positions of the record and of its trace context in the buffer `uniqueKey`. */
+  /** Positions of the record and of its trace context, in the same buffer as the unique key. */
   recordStart = 0;
   traceStart = 0;
   traceEnd = 0;

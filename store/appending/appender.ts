@@ -75,7 +75,9 @@ export class Appender {
     this.#writer.headerBytes = ENTRY_HEADER_BYTES;
   }
 
-  /** If a record with a DLedger header is staged at `offset`, the header's start; else `offset`. */
+  /**
+   * Where the record at `offset` begins, including its DLedger header if it has one and is in memory.
+   */
   startOf(offset: number): number {
     const memory = this.#headers && this.#log.findInMemory(offset, ENTRY_HEADER_BYTES);
     const isRecord = memory !== undefined && isRecordAt(memory.view, offset - memory.start, offset);
@@ -87,7 +89,9 @@ export class Appender {
     this.#turnMs = 0;
   }
 
-  /** Notes the store time of records copied from another broker. Later appends are never older. */
+  /**
+   * Notes the store time of records copied from another broker. No later append gets an earlier time.
+   */
   noteTime(storeMs: number): void {
     this.#lastMs = Math.max(this.#lastMs, storeMs);
   }
@@ -184,8 +188,8 @@ export class Appender {
   }
 
   /**
-   * Starts a new file if records of `bytes` in total do not fit into the current one, so that a
-   * batch stays in one file.
+   * Starts a new file if records of `bytes` in total do not fit into the current one, so that the
+   * records of a batch stay in one file.
    */
   keepTogether(bytes: number): void {
     if (this.#log.mayHold(bytes) && !this.#log.fits(bytes)) this.#rollFor(bytes);

@@ -22,7 +22,6 @@ export interface RecordCopierParts {
   readonly onSuspect: (end: number) => void;
 }
 
-/** At most this many copied records wait to be registered. */
 const COPIED_MAX = 1024;
 
 export class RecordCopier {
@@ -91,7 +90,6 @@ export class RecordCopier {
     this.#parts.log.roll(isFillerAt(view, 0));
   }
 
-  /** Registers the copied records for their queues and the index. */
   register(): void {
     const count = this.#count;
     if (count === 0) return;
@@ -101,7 +99,6 @@ export class RecordCopier {
     onRegistered(replay.lastTimestamp);
   }
 
-  /** Checks that a blank record fills the rest of its file, as it must. */
   #requireBlank(bytes: number): number {
     const { appendedEnd, segments } = this.#parts.log;
     const left = segments.fileBytes - (appendedEnd % segments.fileBytes);

@@ -51,7 +51,9 @@ export class RecordWriter {
   bodyBytesMax: number;
   /** Number of bytes left free before each record, for the header of a DLedger entry. */
   headerBytes = 0;
-  /** Maximum size of a record with header and seal. Larger records get no seal. 0 turns seals off. */
+  /**
+   * Size limit for a record including DLedger header and seal. Larger records get no seal. 0: no seals.
+   */
   sealedBytesMax = 0;
   size = 0;
   /** System flags of the last record, with the address bits. */
@@ -133,7 +135,6 @@ export class RecordWriter {
     return 'stored';
   }
 
-  /** Fills in the offsets and the time, which are assigned at the append. */
   stamp(chunk: Chunk, queueOffset: number, storeTimestamp: number): void {
     const { view } = chunk;
     const start = chunk.used + this.headerBytes;
@@ -165,7 +166,6 @@ export class RecordWriter {
     return end;
   }
 
-  /** Writes both hosts; returns the position after them. */
   #writeHosts(input: Append, { buffer, view }: Chunk, start: number): number {
     let at = start + RECORD.bornHost;
     if (input.bornAddress6 === undefined) {

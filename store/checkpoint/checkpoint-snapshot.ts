@@ -39,7 +39,7 @@ export function takeSnapshot({
   log,
 }: SnapshotParts): CheckpointSnapshot {
   light.files.prepare();
-  // Mark the index first, because that may add an index file.
+  // Call `mark` before reading `fileCount`, because `mark` may add an index file.
   const mark = index?.mark();
   extents.take({
     start: log.minOffset,

@@ -21,7 +21,7 @@ import type { IndexMark } from '../index/message-index.ts';
 
 const FILE_BYTES = 4096;
 const JAVA_BYTES = 40;
-/** Position of RocketMQ 5.5's sixth field. Our CRC omits it, as the CRC of earlier versions does. */
+/** Position of RocketMQ 5.5's sixth field. Our CRC omits the field, as in earlier Gantry versions. */
 const JAVA_OFFSET_AT = 40;
 const OURS = 64;
 const MAGIC = 0x474e_5452;
@@ -131,8 +131,9 @@ export class Checkpoint {
   }
 
   /**
-   * Fills in RocketMQ's sixth field if it is 0, as it is after a short run of RocketMQ, and always with
-   * earlier releases. Everything below `durableEnd` must be durable. Call this before writing `abort`.
+   * Fills in RocketMQ's sixth field if it is 0. The field is 0 after a short run of RocketMQ 5.5, and
+   * after any run of an earlier release. Everything below `durableEnd` must be durable. Call this
+   * before writing `abort`.
    */
   completeForRocketmq(durableEnd: number): void {
     if (this.#long(JAVA_OFFSET_AT) > 0 || this.#long(0) === 0) return;
@@ -165,7 +166,6 @@ export class Checkpoint {
     this.#file.write(this.#bytes.subarray(0, OURS_END), 0);
   }
 
-  /** Makes the values that were set durable, without blocking the event loop. */
   sync(done: () => void): void {
     this.#file.sync(orEnd(done));
   }
@@ -179,8 +179,9 @@ export class Checkpoint {
   }
 
   /**
-   * For offset 0, also clears the log time, so that RocketMQ scans the log from its beginning.
-   * Otherwise RocketMQ with `enableAcceleratedRecovery` would not start after a crash.
+   * Sets RocketMQ's sixth field. For offset 0, also clears the log time, so that RocketMQ scans the log
+   * from its beginning. Otherwise RocketMQ with `enableAcceleratedRecovery` would not start after a
+   * crash.
    */
   #setJavaOffset(logOffset: number): void {
     writeLong(this.#bytes, logOffset, JAVA_OFFSET_AT);

@@ -29,7 +29,6 @@ interface Ended {
 
 export class DirtyFiles {
   readonly #parts: DirtyFilesParts;
-  /** The files of the running sync. */
   #syncing: string[] = [];
   #syncingFolders: string[] = [];
   #isStopped = false;
@@ -93,7 +92,7 @@ export class DirtyFiles {
   }
 }
 
-/** Empties `paths`, which may be large. Returns its paths and `others`, without duplicates. */
+/** Empties `paths`, which may be large. Returns its former content and `others`, without duplicates. */
 function takeAll(paths: Set<string>, others: readonly string[]): string[] {
   for (const path of others) paths.add(path);
   const all = [...paths];

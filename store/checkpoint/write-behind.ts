@@ -40,13 +40,13 @@ const WRITE_DELAY_MS = 200;
 const PAUSE_MS_PER_QUEUE = 2;
 /** Delay between two slices of the same task. */
 const SLICE_DELAY_MS = 1;
-/** Interval at which the queue writer's progress is checked. */
+/** Interval at which the progress of the `QueueWriter` is checked. */
 const POLL_DELAY_MS = 10;
 const RETRY_DELAY_MS = 1000;
 /** Size of a slice: small enough not to delay messages noticeably. */
 const SLICE_QUEUES = 128;
 const SLICE_MS = 1;
-/** A pass pauses while this many queues wait in the writer. Queues with full rings have priority. */
+/** A pass pauses while this many queues wait in the writer, so that queues with full rings go first. */
 const BACKLOG_MAX = 2 * BATCH_QUEUES;
 const SLICE_EXTENTS = 256;
 const SLICE_INDEX_BYTES = 128 * 1024;
@@ -88,12 +88,14 @@ export class WriteBehind {
   #nextPassMs = 0;
   /** The snapshot of the round whose pages have been loaded. */
   #loaded: CheckpointSnapshot | undefined;
-  /** Log offset in the checkpoint. */
   #durable: number;
   /** Rounds follow each other without a pause until a synced checkpoint has this log offset. */
   #wantedEnd = 0;
   #syncedEnd: number;
-  /** Checkpoint requests: in total, before the current round, and before the last finished round. */
+  /**
+   * Number of checkpoint requests: in total, before the current round, and before the last finished
+   * one.
+   */
   readonly #requests = { made: 0, begun: 0, served: 0 };
   /** Whether a round is waiting for a callback from the disk. */
   #isSyncing = false;
@@ -137,7 +139,7 @@ export class WriteBehind {
     return Math.max(0, this.#syncedEnd) < Math.min(this.#wantedEnd, this.#parts.log.appendedEnd);
   }
 
-  /** Cancels the current round, because its recorded state is no longer valid. */
+  /** Cancels the current round, because its snapshot has become invalid. */
   dropRound(): void {
     this.#round = undefined;
   }

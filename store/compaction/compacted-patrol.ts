@@ -37,7 +37,7 @@ export class CompactedPatrol {
     this.#pauseFor(PAUSE_BYTES.atStart);
   }
 
-  /** Call it every second. */
+  /** Continues the patrol. Call this every second. */
   tick(all: readonly CompactedQueue[]): void {
     if (this.#job !== undefined || !this.#parts.log.segments.hasCopies) return;
     this.#allowedBytes = Math.min(0, this.#allowedBytes) + this.#bytesPerSecond;

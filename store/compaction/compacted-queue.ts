@@ -50,7 +50,7 @@ export class CompactedQueue {
   #state = NEW_STATE;
   /** `torn` means that a change was interrupted, so the files must be loaded again. */
   #knowledge: 'none' | 'torn' | 'loaded';
-  /** The start offset that the log had when the queue's `minOffset` was last known to be exact. */
+  /** The log's start offset when the queue's `minOffset` was last known to be exact. */
   #logMin = -1;
 
   constructor(parts: QueueParts, queue: ConsumeQueue, wasCrash: boolean) {
@@ -62,7 +62,7 @@ export class CompactedQueue {
     this.#knowledge = wasCrash ? 'torn' : 'none';
   }
 
-  /** Throws `DiskError`. So does every member that uses the state. */
+  /** Loads the state if needed. This getter, and every member that uses it, may throw `DiskError`. */
   get state(): QueueState {
     if (this.#knowledge !== 'loaded') this.#load();
     return this.#state;
@@ -105,7 +105,10 @@ export class CompactedQueue {
     return first < queue.maxOffset ? queue.logOffsetOf(first) : Number.POSITIVE_INFINITY;
   }
 
-  /** Whether to compact: it is worth the writes, or uncompacted messages have left the log. */
+  /**
+   * Whether to compact: a third of the bytes are uncompacted, or uncompacted messages have left the
+   * log.
+   */
   get isDue(): boolean {
     const { cleanEnd, isDamaged } = this.state;
     if (isDamaged || cleanEnd >= this.#pairs.end) return false;
@@ -127,7 +130,7 @@ export class CompactedQueue {
     if (isUnknown && this.state.isDamaged) runNow(this.#parts.files.disk, this.repair(Infinity));
     const { state } = this;
     const isAhead = state.copiedEnd > queue.nextOffset && this.#hasLeftLog;
-    // The log says nothing about this queue, so only the files know its end.
+    // The log has no message of this queue, so only the files know the queue's end.
     if (isAhead && this.#parts.log.minOffset > 0) this.restartAt(state.copiedEnd);
     else this.followCut();
     if (!this.#matchesLog()) this.remove();
@@ -228,7 +231,10 @@ export class CompactedQueue {
     if (copiedEnd > this.queue.nextOffset) this.restartAt(copiedEnd);
   }
 
-  /** Sets the next offset of a queue with no message in the log to `end`. 0 removes its files. */
+  /**
+   * Sets the next offset of a queue with no message in the log. An `end` of 0 removes the queue's
+   * files.
+   */
   restartAt(end: number): void {
     const { queue } = this;
     assert(this.#hasLeftLog, 'no message in the log of a queue that jumps');
@@ -237,7 +243,7 @@ export class CompactedQueue {
     this.#parts.extents.restart(queue);
   }
 
-  /** Whether no message is in the log. Checks more than `logStart`: a power cut may zero entries. */
+  /** Whether no message is in the log. `logStart` alone cannot tell, as a power cut may zero entries. */
   get #hasLeftLog(): boolean {
     const { lastRecord, maxOffset, nextOffset } = this.queue;
     if (this.logStart === nextOffset) return true;
@@ -297,7 +303,9 @@ export class CompactedQueue {
     return new KeptRecord().read(last).view.storeTimestamp === timeMs;
   }
 
-  /** Cuts the files so that the messages in the log are copied again. Older replaced ones are lost. */
+  /**
+   * Cuts the files so that the log's messages are copied again. Older messages they replaced are lost.
+   */
   #copyAgain(reason: string): void {
     const logStart = this.#sureLogStart;
     if (logStart > 0) this.#noteLack(reason, {});
@@ -327,7 +335,6 @@ export class CompactedQueue {
     this.#state = state;
   }
 
-  /** Calls `read`. Returns undefined if `read` finds damage. */
   #attempt<T>(read: () => T): T | undefined {
     try {
       return read();

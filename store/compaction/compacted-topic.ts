@@ -5,7 +5,6 @@ import { CompactedQueue, type QueueParts } from './compacted-queue.ts';
 import { filesEndOf } from './compacted-read.ts';
 import { offsetOf } from './rewrite.ts';
 
-/** Undefined unless the queue's topic is compacted. */
 export function compactedOf(queue: ConsumeQueue | undefined): CompactedQueue | undefined {
   const cleanup = queue?.topic.cleanup;
   return cleanup instanceof CompactedTopic ? cleanup.queueOf(queue as ConsumeQueue) : undefined;
@@ -57,7 +56,6 @@ export class CompactedTopic implements TopicCleanup {
     this.queueOf(queue).remove();
   }
 
-  /** Stops all work on the topic's files. */
   close(): void {
     for (const { job } of this.#queues.values()) job?.cancel();
     this.#topic.cleanup = undefined;

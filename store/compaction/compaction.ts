@@ -151,7 +151,6 @@ export class Compaction {
     return [...this.#topics.values()].flatMap(({ queues }) => queues);
   }
 
-  /** Makes the topic a compacted topic, unless it is one already. */
   use(name: string): CompactedTopic {
     const known = this.#topics.get(name);
     if (known !== undefined) return known;
@@ -186,7 +185,10 @@ export class Compaction {
     for (const compacted of this.all) compacted.followCut();
   }
 
-  /** Log offset from which some messages are not copied yet. This part stays even on a full disk. */
+  /**
+   * Log offset of the first message that is not copied yet. The log stays from here even on a full
+   * disk.
+   */
   get neededFrom(): number {
     return this.all.reduce((first, { neededFrom }) => Math.min(first, neededFrom), Infinity);
   }
@@ -227,12 +229,14 @@ export class Compaction {
     for (const { job } of this.all) job?.cancel();
   }
 
-  /** Copies the rest after `stop`, since RocketMQ reads only compacted files. Throws `DiskError`. */
+  /**
+   * Copies the remaining messages after `stop`: RocketMQ reads only compacted files. Throws
+   * `DiskError`.
+   */
   finish(): void {
     for (const compacted of this.all) runNow(this.#runtime.disk, compacted.copy());
   }
 
-  /** Whether another broker or a backup is reading the files. */
   get #isLent(): boolean {
     return this.#runtime.clock.monotonicMs() < this.#lentUntilMs;
   }

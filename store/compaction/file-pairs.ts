@@ -74,8 +74,8 @@ export class FilePairs {
   }
 
   /**
-   * `mayBeTorn` says that a write was interrupted, so the last pair may have an incomplete end. That
-   * end is dropped if `isInLog` is true for its first queue offset.
+   * Loads the pairs. `mayBeTorn` says that a write was interrupted, so the last pair may have an
+   * incomplete end. That end is dropped if `isInLog` is true for its first queue offset.
    */
   load(mayBeTorn: boolean, isInLog: (offset: number) => boolean): void {
     this.all.length = 0;
@@ -231,7 +231,9 @@ export class FilePairs {
     throw this.#damaged(`a unit of file ${pair.start}`);
   }
 
-  /** Undefined if no record begins at `position`. */
+  /**
+   * Reads the size and queue offset of the record at `position`; undefined if no record begins there.
+   */
   #findHead({ recordsBytes, start }: Pair, position: number) {
     if (!(position >= start && position < start + recordsBytes)) return undefined;
     const bytes = this.#read(this.pathOf('records', start), position - start, RECORD_BYTES_MIN);
@@ -280,9 +282,9 @@ export class FilePairs {
 }
 
 /**
- * Reads zeros beyond the end of the file. Returns false if bytes are unreadable, which counts as
- * damage. If the store has no replicas, it throws instead: the error may be temporary, and no other
- * copy exists.
+ * Fills `into` from the file, and with zeros beyond the file's end. Returns false if bytes are
+ * unreadable, which counts as damage. If the store has no replicas, this function throws instead: the
+ * error may be temporary, and no other copy exists.
  */
 export function tryRead(parts: PairsParts, path: string, into: Buffer, position: number): boolean {
   const file = parts.files.open(path);

@@ -16,7 +16,6 @@ export class NewestOffsets {
   readonly #soughtBytes = Buffer.from(this.#sought.buffer);
   #room: number;
 
-  /** Allocates room for `keys` keys, or for as many as fit into `bytesMax`. */
   constructor(keys: number, bytesMax: number) {
     const slots = Math.min(Math.ceil(keys / FILL_MAX) + 2, Math.floor(bytesMax / SLOT_BYTES));
     this.#hashes = new Int32Array(slots * WORDS);

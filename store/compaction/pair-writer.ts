@@ -22,7 +22,9 @@ export interface PairSizes {
   readonly unitsBytes: number;
 }
 
-/** Rounds as RocketMQ does: to whole units, and a records file 5 or more times the units file. */
+/**
+ * Rounds as RocketMQ does: whole units, and a records file of at least 5 times the units file's size.
+ */
 export function pairSizesOf(wanted: PairSizes): PairSizes {
   const unitsBytes = wanted.unitsBytes - (wanted.unitsBytes % UNIT_BYTES);
   const times = Math.floor(wanted.recordsBytes / unitsBytes);

@@ -61,7 +61,8 @@ export function compactedQueuesIn(disk: Disk, folder: string): string[] {
 
 /** Durably removes the files of a topic, or those of a queue if `path` is `TOPIC/QUEUE`. */
 export function removeCompacted(parts: PairsParts, root: string, path: string): void {
-  // Otherwise RocketMQ would skip compacting the first messages of a new topic with this name.
+  // Remove RocketMQ's progress files too. Otherwise RocketMQ would not compact the first messages of a
+  // new topic with this name.
   for (const name of ROCKETMQ_PROGRESS) discard(parts, `${root}/${name}`);
   for (const parent of PARENTS) discard(parts, `${root}/${parent}/${path}`);
 }
@@ -79,7 +80,7 @@ export class QueueFolders {
     this.next = { records: `${this.#own}/new/records`, units: `${this.#own}/new/units` };
   }
 
-  /** Returns an empty object for RocketMQ's files, and no offsets if the saved state is damaged. */
+  /** Returns `{}` if RocketMQ wrote the files. Omits the offsets if the saved state is damaged. */
   readState(): Partial<QueueState> {
     try {
       const text = readText(this.#parts.files.disk, `${this.#own}/state.json`);
@@ -97,7 +98,6 @@ export class QueueFolders {
     replaceFile(this.#parts.files.disk, `${this.#own}/state.json`, encode(state));
   }
 
-  /** Creates the folders `next`, or empties them. */
   beginNext(): void {
     this.settle();
     const { disk } = this.#parts.files;

@@ -45,7 +45,6 @@ export function* rewrite(plan: Rewrite): Work<number> {
   return notedEnd;
 }
 
-/** The queue offset after the last of these records. */
 export function endOf(records: readonly Buffer[]): number {
   return offsetOf(records.at(-1) as Buffer) + 1;
 }

@@ -16,7 +16,7 @@ import { NEW_STATE, type QueueState } from './queue-folders.ts';
 import { endOf, offsetOf } from './rewrite.ts';
 import { resultOf, type Work } from './work.ts';
 
-/** All numbers are queue offsets; see `QueueState`. */
+/** All numbers except `queueId` are queue offsets; see `QueueState`. */
 export interface OfferedQueue {
   readonly topic: string;
   readonly queueId: number;
@@ -99,12 +99,11 @@ export class CompactedTransfer {
     return records && Buffer.concat(records);
   }
 
-  /** Whether any queue lacks old messages, so that `complete` has work to do. */
   get isLacking(): boolean {
     return this.#lacking.length > 0;
   }
 
-  /** Whether a queue lacks messages that an offer may have. */
+  /** Whether a queue lacks messages and has not been compared with an offer yet. */
   get awaitsOffer(): boolean {
     return this.#lacking.some((queue) => !this.#unfilled.has(queue));
   }
@@ -139,7 +138,9 @@ export class CompactedTransfer {
     throw new StoreError('Unreadable', reason);
   }
 
-  /** Replaces each queue that lacks old messages with the offered queue, if that has the messages. */
+  /**
+   * Replaces each queue that lacks old messages with the offered queue, if the offered queue has them.
+   */
   async complete({ queues: offered }: Offer, source: OfferSource): Promise<void> {
     const { compaction, queues } = this.#parts;
     for (const offer of offered) {

@@ -30,11 +30,11 @@ export interface JobParts {
   readonly background: BackgroundDisk;
 }
 
-/** The result of `read`, once the files that it needs are cached. */
+/** Returns the result of `read`, after the file ranges that `read` needs are cached. */
 export function* whenLoaded<T>(read: () => T): Work<T> {
   const results: T[] = [];
   yield { tries: () => void results.push(read()) };
-  // If there is no result, the attempt failed or was not made.
+  // Without a result, the attempt in the background failed or was not made, so read with blocking.
   return results.length > 0 ? (results[0] as T) : read();
 }
 

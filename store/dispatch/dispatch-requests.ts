@@ -65,7 +65,6 @@ export class DispatchRequests {
     if (scan.keysEnd > scan.keysStart) this.#noteKeys(topic, properties);
   }
 
-  /** Adds each word of the property `KEYS`. */
   #noteKeys(topic: StoredTopic, { buffer, scan }: RecordProperties): void {
     const { pending } = this.#dispatch;
     let start = scan.keysStart;
@@ -90,7 +89,6 @@ export class DispatchRequests {
   }
 }
 
-/** A record's parsed properties and the buffer that they are in. */
 export interface RecordProperties {
   buffer: Buffer;
   readonly scan: PropertyScan;

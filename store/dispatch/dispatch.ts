@@ -13,7 +13,7 @@ import { NO_QUEUE, PendingRing } from '../queues/pending-ring.ts';
 
 const NONE: readonly number[] = [];
 
-/** A queue's offsets jump at the pending record that begins at `logOffset`. */
+/** A gap or restart in a queue's offsets, at the pending record that begins at `logOffset`. */
 interface Jump {
   readonly logOffset: number;
   readonly topic: string;
@@ -57,7 +57,9 @@ export class Dispatch {
     this.#onArrival = onArrival;
   }
 
-  /** Dispatches the messages that end at or before `confirmed`. Reports each queue that grew once. */
+  /**
+   * Dispatches the messages that end at or before `confirmed`. Calls `onArrival` once per grown queue.
+   */
   advance(confirmed: number): void {
     const { pending } = this;
     while (pending.firstEnd <= confirmed) {
@@ -104,7 +106,6 @@ export class Dispatch {
       .map(({ start }) => start);
   }
 
-  /** Forgets all pending messages. */
   clear(): void {
     this.light?.rollBack(-1);
     this.#jumps.length = 0;

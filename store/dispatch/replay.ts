@@ -86,7 +86,7 @@ export class Replay {
     }
   }
 
-  /** If queue offset 0 is newer than the checkpoint, drops the extent: it is from a deleted topic. */
+  /** Drops the queue's extent if this first message is after the checkpoint: it is a deleted topic's. */
   #forgetFormerTopic(queue: ConsumeQueue, { logOffset }: ScannedRecord): void {
     const { extents } = this.#parts;
     if (logOffset >= (extents.log?.end ?? 0)) extents.restart(queue);
@@ -99,7 +99,8 @@ export class Replay {
     const isLast = last !== undefined && !last.isRemoved && record.hasTopic(last.nameBytes);
     if (isLast && (last.hasBatches || !isBatch(sysFlag))) return last;
     const name = buffer.toString('utf8', topicStart, topicEnd);
-    // A replica gets a new topic's messages before its settings.
+    // Detect batches from the record, because a replica gets a new topic's messages before its
+    // settings.
     if (isBatch(sysFlag)) queues.useBatches(name);
     this.#topic = queues.topic(name);
     return this.#topic;
@@ -158,7 +159,9 @@ export class Replay {
     }
   }
 
-  /** Restarts a deleted topic's queue that a RocketMQ slave has kept. Its messages have expired. */
+  /**
+   * Restarts a queue that a RocketMQ slave kept after its topic was deleted. Its messages have expired.
+   */
   #restartStale(queue: ConsumeQueue, queueOffset: number): void {
     const { extents, log, queues } = this.#parts;
     log.warn('A consume queue is ahead of the log: it is rebuilt from the log', {

@@ -40,7 +40,7 @@ interface Caller {
   readonly done: () => void;
 }
 
-/** The ranges loaded for one caller. They count as loaded whatever other callers load meanwhile. */
+/** The ranges loaded for one caller. They count as loaded even if `#known` is cleared meanwhile. */
 interface Progress {
   attempts: number;
   readonly loaded: Set<string>;
@@ -221,7 +221,6 @@ export class ColdFiles {
     });
   }
 
-  /** Returns whether the range is loaded. */
   #use(key: string, nowMs: number): boolean {
     const isRecent = (this.#known.get(key) ?? NaN) > nowMs - CACHED_MS;
     const isLoaded = isRecent || this.#progress?.loaded.has(key) === true;
@@ -249,7 +248,7 @@ export function folderRange(path: string): FileRange {
   return { path, position: 0, bytes: 0 };
 }
 
-/** The key differs for a small block and a larger range that begin at the same position. */
+/** A block and a range of another size get different keys, even if they begin at the same position. */
 function keyOf({ bytes, path, position }: FileRange): string {
   return `${bytes === BLOCK_BYTES ? -1 - position : position}${path}`;
 }

@@ -41,7 +41,6 @@ export class DledgerFolder {
     this.dataFolder = dledgerDataFolder ?? `${this.path}/data`;
   }
 
-  /** The names of the log's files, ascending. */
   get files(): string[] {
     return this.#disk
       .list(this.dataFolder)
@@ -86,7 +85,6 @@ export class DledgerFolder {
   }
 }
 
-/** Undefined unless the broker is in a DLedger group. */
 export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerFolder | undefined {
   const { dledgerId, folder } = options;
   if (dledgerId === undefined) return undefined;
@@ -124,7 +122,7 @@ export async function leaveDledger(
   return committedEnd;
 }
 
-/** Returns a reason if the queues refer to a DLedger log that the broker would not use. Read-only. */
+/** Returns a reason to refuse the store if its queues refer to a DLedger log that would not be used. */
 export function findDledgerMismatch(disk: Disk, options: DledgerOptions): string | undefined {
   const { dledgerId, takesDledgerLog } = options;
   const [found, ...more] = findUsedFolders(disk, options);

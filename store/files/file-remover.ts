@@ -17,7 +17,7 @@ export class FileRemover {
   /** Folders to move files to; the first one on the same disk is used. */
   readonly #places: readonly string[];
   /**
-   * Files are renamed to this prefix plus a number. RocketMQ would mistake a plain number for a queue.
+   * Files are renamed to this prefix plus a number. RocketMQ would take a plain number for a queue id.
    */
   readonly #name: string;
   readonly #others: readonly string[];
@@ -75,13 +75,12 @@ export class FileRemover {
     try {
       if (this.#move(path, beside)) return;
     } catch (error) {
-      // A move may need room for the folder or the new name.
+      // On a full disk, the move may fail for lack of room. The file is then removed where it is.
       if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
     }
     this.#remove(path);
   }
 
-  /** Resolves when all discarded files are deleted. */
   async settled(): Promise<void> {
     await Promise.all(this.#running);
   }

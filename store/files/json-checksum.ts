@@ -30,7 +30,7 @@ export class JsonChecksum {
     return this;
   }
 
-  /** Appends the checksum to `file`, which holds the parts: a non-empty object. Throws `DiskError`. */
+  /** Appends the checksum to `file`. The added parts must be its content: a non-empty JSON object. */
   writeTo(file: OpenFile, nowMs: number): void {
     const timeMs = checksumTimeMs(nowMs);
     file.write(encodeEnd(this, timeMs), this.size - 1);

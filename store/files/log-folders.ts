@@ -19,8 +19,8 @@ import { storeFolders, writeText } from './store-files.ts';
 const NOTE = 'gantry-log-folders';
 
 /**
- * Undefined if the log has only one folder. `entriesFolder` is the folder of a DLedger log. Throws a
- * `StoreError` if a folder has gone. Call `noteLogFolders` when the files are loaded.
+ * Returns undefined if the log has only one folder. `entriesFolder` is the folder of a DLedger log.
+ * Throws a `StoreError` if a folder is missing. Call `noteLogFolders` when the files are loaded.
  */
 export function openLogFolders(
   disk: Disk,
@@ -51,7 +51,7 @@ export function openLogFolders(
   });
 }
 
-/** Called if the log lacks its first files. Throws `StoreError` if a former folder is not in use. */
+/** Call this if the log lacks its first files. Throws `StoreError` if a former folder is not in use. */
 export function requireFormerFolders(disk: Disk, root: string, inUse: readonly string[]): void {
   const former = notedFolders(disk, root).find((folder) => !inUse.includes(folder));
   if (former === undefined) return;
@@ -86,7 +86,10 @@ export function requireListedFiles(
   }
 }
 
-/** RocketMQ leaves an empty second file if it is killed after one of its disks has filled up. */
+/**
+ * Describes a file that is in two folders. RocketMQ leaves an empty second file if it is killed after
+ * one of its disks has filled up.
+ */
 export function describeDuplicateFile(
   disk: Disk,
   name: string,
@@ -191,7 +194,7 @@ export class LogFolders {
     this.#places.set(start, (roomy[(start / fileBytes) % roomy.length] ?? emptiest).folder);
   }
 
-  /** Call it before the first write to the file at `start`. False if the file is in the wrong folder. */
+  /** Call this before the first write to the file at `start`. Returns false if its folder is wrong. */
   expect(start: number, hasEntries: boolean): boolean {
     const { plainFolder } = this.#options;
     const folder = this.find(start);
@@ -205,7 +208,6 @@ export class LogFolders {
   }
 }
 
-/** Notes the folders in the store's root, if the log has several. */
 export function noteLogFolders(disk: Disk, root: string, folders: LogFolders | undefined): void {
   const path = `${root}/${NOTE}`;
   if (folders === undefined && !disk.exists(path)) return;

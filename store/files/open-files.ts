@@ -32,7 +32,6 @@ export class OpenFiles {
     return this.#entries.has(path);
   }
 
-  /** Like `open`, but the file stays open until `unpin` was called as often as `pin`. */
   pin(path: string): OpenFile {
     const entry = this.#entry(path, 'existing');
     entry.pins++;

@@ -18,7 +18,6 @@ export interface StoreOwner {
   readonly brokerName: string;
 }
 
-/** Undefined if the store has no owner yet. */
 export function ownerOf(disk: Disk, folder: string): StoreOwner | undefined {
   return (
     findOwner(disk, `${folder}/gantry-owner.json`, fromJson) ??

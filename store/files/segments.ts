@@ -26,7 +26,6 @@ export interface SegmentsDeps {
   readonly unsyncedFolders: Set<string>;
   /** For a log whose files are in several folders. */
   readonly spread?: LogFolders | undefined;
-  /** Called when the folder was created. */
   readonly onFolder?: (folder: string) => void;
 }
 
@@ -157,7 +156,6 @@ export class Segments {
     return position >= this.start && position < this.end;
   }
 
-  /** The folder of the file that begins at `start`. */
   folderOf(start: number): string {
     return this.#deps.spread?.find(start) ?? this.folder;
   }
@@ -210,7 +208,7 @@ export class Segments {
   }
 
   /**
-   * Call it before the first write to the log file at `start`. If that file is in the wrong folder,
+   * Call this before the first write to the log file at `start`. If that file is in the wrong folder,
    * removes the file and returns false.
    */
   expect(start: number, hasEntries: boolean): boolean {
@@ -232,7 +230,6 @@ export class Segments {
     }
   }
 
-  /** Makes the names of the files durable. */
   syncFolders(): void {
     const { files, unsyncedFolders } = this.#deps;
     for (const folder of unsyncedFolders) files.disk.syncFolder(folder);
@@ -325,7 +322,6 @@ export class Segments {
     }
   }
 
-  /** Like `read`, but returns false after a `DiskError`. */
   tryRead(into: Buffer, position: number): boolean {
     try {
       this.read(into, position);

@@ -11,7 +11,7 @@ import { StoreError } from './store-error.ts';
 
 /** The format of a new store. */
 const FORMAT_VERSION = 1;
-/** The format of a log that may have DLedger entries. Older versions would take one for the end. */
+/** The format of a log that may have DLedger entries. Older versions would end the log at an entry. */
 const ENTRIES_FORMAT = 2;
 const TEXT_BYTES_MAX = 4096;
 /** The text in our `abort` file. RocketMQ and version 0.1 write digits. */
@@ -49,7 +49,6 @@ function readVersion(disk: Disk, path: string): number | undefined {
   return match === null ? undefined : Number(match[1]);
 }
 
-/** Lists subfolders, except hidden folders and ext4's `lost+found`. */
 export function foldersIn(disk: Disk, folder: string): string[] {
   return disk
     .list(folder)

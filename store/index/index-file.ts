@@ -59,7 +59,6 @@ export class IndexFile {
   #beginOffset = 0;
   #endOffset = 0;
   #slotsUsed = 0;
-  /** The number that the next entry gets. */
   #next = 1;
   /** Undefined until the first slot is needed. */
   #loadedSlots: IndexSlots | undefined;
@@ -102,7 +101,6 @@ export class IndexFile {
     return this.#next <= 1;
   }
 
-  /** How many more entries fit into the file. */
   get room(): number {
     return this.#size.entries - this.#next;
   }
@@ -180,7 +178,7 @@ export class IndexFile {
     return header;
   }
 
-  /** Reads the slots of the first `count` hashes into the CPU cache, so that adding them is faster. */
+  /** Reads the slots of the first `count` hashes into the CPU cache, so that `put` is faster. */
   prefetch(hashes: Int32Array, count: number): number {
     let mixed = 0;
     for (let index = 0; index < count; index++) {
@@ -189,7 +187,7 @@ export class IndexFile {
     return mixed;
   }
 
-  /** The pages that writes change only in part: the header, the last slots and the last entries. */
+  /** The pages that the next writes change only in part: header, last slots and last entries. */
   listRanges(): FileRange[] {
     const positions = [0, this.#entryAt(0), this.#entryAt(this.#stagedFirst)];
     return positions.map((position) => ({ path: this.path, position, bytes: 1 }));
@@ -244,7 +242,6 @@ export class IndexFile {
     return this.#findEntry(hash, before) ?? this.#newestIn(slot);
   }
 
-  /** Whether the entry that was read last matches the query. */
   #isHit({ before = Number.POSITIVE_INFINITY, endMs, hash }: IndexQuery, timeMs: number): boolean {
     const isInRange = timeMs <= endMs && this.#entryOffset < before;
     return isInRange && this.#entryView.getInt32(ENTRY.hash) === hash;
@@ -302,7 +299,6 @@ export class IndexFile {
     return header;
   }
 
-  /** Writes the entries that are not yet in the file. */
   writeEntries(): void {
     const count = this.#next - this.#stagedFirst;
     if (count === 0 || this.#staged === undefined) return;
@@ -322,12 +318,14 @@ export class IndexFile {
     this.#loadedSlots?.mark();
   }
 
-  /** Whether the slots that were changed before `mark` are written. */
   get isMarkWritten(): boolean {
     return this.#loadedSlots?.isMarkWritten !== false;
   }
 
-  /** Closes a written file to new entries. It then counts as full; no slot refers to its unused part. */
+  /**
+   * Closes a written file to new entries. The file then counts as full; no slot refers to unused
+   * entries.
+   */
   seal(): void {
     this.#next = this.#size.entries;
     this.#stagedFirst = this.#next;

@@ -99,7 +99,6 @@ export class IndexFolder {
     return file;
   }
 
-  /** Creates a file that continues where the previous file ended. */
   create(wanted: bigint, endTime: number, endOffset: number): IndexFile {
     const file = new IndexFile(this.#deps, this.#pathOf(this.#freeName(wanted)), this.#size);
     this.#createNow(file, endTime, endOffset);
@@ -116,7 +115,7 @@ export class IndexFolder {
   #createNow(file: IndexFile, endTime: number, endOffset: number): void {
     const { files, unsyncedFolders } = this.#deps;
     makeDurableFolder(files.disk, this.#folder);
-    // The folder may have been made in the background.
+    // Sync the root too, because the index folder may have been created in the background.
     unsyncedFolders.add(this.#deps.root);
     file.create(endTime, endOffset);
     syncOrEnd(() => files.disk.syncFolder(this.#folder));

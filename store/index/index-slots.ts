@@ -24,7 +24,7 @@ const CHANGED = 2;
 const MAPPED_BYTES_MIN = 33 * 1024 * 1024;
 const SMALL_BYTES_MAX = 1024 * 1024;
 
-/** Allocates extra, so that the memory returns to the system when freed. Unused pages cost nothing. */
+/** Allocates at least `MAPPED_BYTES_MIN` for a large buffer. The unused pages cost nothing. */
 function allocateZeros(bytes: number): Buffer {
   if (bytes <= SMALL_BYTES_MAX) return Buffer.alloc(bytes);
   return Buffer.alloc(Math.max(bytes, MAPPED_BYTES_MIN)).subarray(0, bytes);
@@ -182,7 +182,6 @@ export class IndexSlots {
     return (this.#shift + slot * SLOT_BYTES) >>> PAGE_BITS;
   }
 
-  /** Where a page begins in `#bytes`. */
   #byteOf(page: number): number {
     return Math.max(0, page * PAGE_BYTES - this.#shift);
   }

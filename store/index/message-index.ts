@@ -17,7 +17,7 @@ import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 const READS_MAX = 20_000;
 /** Maximum number of keys that wait in memory for background disk work. Beyond it, `add` blocks. */
 const WAITING_KEYS_MAX = 1 << 19;
-/** Number of waiting keys that are added at a time. So keys are added twice as fast as they arrive. */
+/** Number of waiting keys that are added at a time: twice as many as arrive between two calls. */
 const SLICE_KEYS = 2 * BUFFERED_KEYS_MAX;
 /** `addBefore` numbers its files starting this far below the name of the file that follows them. */
 const FILES_BEFORE = 1_000_000n;
@@ -74,7 +74,6 @@ export class MessageIndex {
     this.#folder = new IndexFolder(deps, folder, size);
   }
 
-  /** Files with changes that are not synced yet. */
   get unsynced(): Set<string> {
     return this.#folder.unsynced;
   }
@@ -98,7 +97,7 @@ export class MessageIndex {
     return isIntact && newest.name === mark.name && newest.copyHeader().equals(mark.header);
   }
 
-  /** Valid before the index is loaded. */
+  /** Unlike `isEmpty`, this is valid before the index is loaded. */
   get hasFilesOnDisk(): boolean {
     return this.#folder.list('afterCrash').length > 0;
   }
@@ -113,7 +112,6 @@ export class MessageIndex {
     return this.#files.at(-1)?.endTime ?? 0;
   }
 
-  /** Opens the existing files. */
   load(): void {
     this.#files = this.#folder.list('afterStop');
     for (const file of this.#files) file.load();
@@ -128,7 +126,7 @@ export class MessageIndex {
     const files = this.#folder.list('afterCrash');
     for (const file of files) {
       file.load();
-      // Our own files have no header before their first checkpoint.
+      // Discard an empty file too: Gantry's files have no header before their first checkpoint.
       if (file.endTime > trustedMs || file.isEmpty) this.#folder.discard(file);
       else this.#files.push(file);
     }
@@ -247,7 +245,6 @@ export class MessageIndex {
     return this.findHash({ hash: keyHash(javaHash(`${topic}#${key}`)), ...limits });
   }
 
-  /** Like `find`, for a `keyHash`. */
   findHash(query: IndexQuery): number[] {
     this.#flushKeys();
     const { before = Number.POSITIVE_INFINITY, beginMs, endMs, hitsMax } = query;
@@ -345,14 +342,14 @@ export class MessageIndex {
     for (;;) {
       const [file] = this.#files;
       if (file === undefined || this.#files.length === 1 || file.endOffset >= logMin) return;
-      // The file is still being filled.
+      // Keep a file that is still being filled.
       if (!file.isFull) return;
       this.#folder.discard(file);
       this.#files.shift();
     }
   }
 
-  /** Returns true if a slot of the first `count` keys must be loaded first. */
+  /** Starts to load a missing slot of the first `count` keys. Returns true while a load is running. */
   #loadsSlots(file: IndexFile, count: number): boolean {
     if (this.#isLoading || file.slots.isLoaded) return this.#isLoading;
     for (const hash of this.#buffered.hashes.subarray(0, count)) {
@@ -394,7 +391,9 @@ export class MessageIndex {
     this.#buffered.drop(done);
   }
 
-  /** Adds keys in a `ColdFiles` attempt. Loads all their slots first, so that it cannot stop midway. */
+  /**
+   * Adds keys in a `ColdFiles` attempt. Loads all their slots first, so the attempt cannot end midway.
+   */
   #flushInAttempt(count: number): void {
     const [{ cold }, file] = [this.#deps, this.#files.at(-1)];
     if (count > 0 && file?.slots.isLoaded === false) {

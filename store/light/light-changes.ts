@@ -22,7 +22,7 @@ const JOURNAL_KINDS = [
   'removeGroup',
 ] as const;
 
-/** Members that a kind of change does not use are empty or 0. */
+/** Fields that a kind of change does not use are empty or 0. */
 export type JournalChange = readonly [
   kind: (typeof JOURNAL_KINDS)[number],
   name: string,

@@ -22,7 +22,7 @@ const TICK_MS = 1000;
 const SLICE_DELAY_MS = 1;
 /** Number of pages saved in one slice, which is about a millisecond of work. */
 const SLICE_PAGES = 8;
-/** A table of a million queues is saved once a minute, or after `LOG_BYTES_PER_QUEUE` per queue. */
+/** A table of a million queues is saved once a minute, or sooner if the log grows by the bytes below. */
 const PAUSE_MS_PER_QUEUE = 0.06;
 const LOG_BYTES_PER_QUEUE = 256;
 const LOG_BYTES_MIN = 256 * 1024 * 1024;
@@ -49,7 +49,6 @@ interface Round {
 }
 
 export class LightCheckpoint {
-  /** The header of the saved table file; undefined if there is no such file. */
   saved: TableHeader | undefined;
   readonly #parts: LightCheckpointParts;
   readonly #path: string;
@@ -245,7 +244,7 @@ export class LightCheckpoint {
     return { logEnd: end, entriesEnd: entries.end, pageCount, seed: names.seed, renumberedEnd };
   }
 
-  /** After a failure, a later round tries again. */
+  /** Runs `action`. After a `DiskError`, cancels the round, so that a later round tries again. */
   #attempt(action: () => void): void {
     try {
       action();

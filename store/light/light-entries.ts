@@ -44,7 +44,6 @@ export class LightEntries {
   readonly segments: Segments;
   /** Files that were written since their last sync began. */
   readonly unsynced = new Set<string>();
-  /** The number of the next entry. */
   end = 1;
   #writtenEnd = 1;
   /** Entries from this number on are in `#chunks`. Chunks begin at multiples of `CHUNK_ENTRIES`. */
@@ -57,7 +56,6 @@ export class LightEntries {
     this.segments = segments;
   }
 
-  /** The number of the oldest entry. */
   get start(): number {
     if (this.segments.isEmpty) return this.#memoryStart;
     return Math.max(1, this.segments.start / ENTRY_BYTES);
@@ -132,7 +130,6 @@ export class LightEntries {
     this.end = end;
   }
 
-  /** Throws `DiskError`. */
   clear(): void {
     this.segments.removeFrom(0);
     this.endAt(1);

@@ -78,7 +78,7 @@ export class LightFeed {
   /**
    * Returns the properties of a new message with correct light queue offsets, valid until the next
    * call. Returns undefined if the offsets are correct already. A copied message or a client may bring
-   * wrong ones.
+   * wrong offsets.
    */
   assign(topic: string, buffer: Buffer, start: number, end: number): Buffer | undefined {
     const properties = this.#properties.read(buffer, start, end);
@@ -149,7 +149,7 @@ export class LightFeed {
     this.#register(journalChanges(body, { logOffset, size, storeTimestamp, tagsHash: 0 }));
   }
 
-  /** Whether a message may go to the queue `name`. Of all lite topics, only its own is allowed. */
+  /** Whether a message may go to queue `name`. The only lite topic allowed is the message's own. */
   #mayFeed(name: string, ownName: string | undefined): boolean {
     const isAllowed = isLiteQueue(name) ? name === ownName : this.#parts.hasPlainQueues();
     return isAllowed && findLightNameProblem(name) === undefined;

@@ -37,7 +37,6 @@ export interface LightFilesParts {
     readonly readLimits: { readonly memoryBytes: number };
   };
   readonly deps: SegmentsDeps;
-  /** The files of the log. */
   readonly segments: Segments;
   /** The store's checkpoint. `point` is undefined if RocketMQ wrote the checkpoint last. */
   readonly checkpoint: { readonly point: { readonly logOffset: number } | undefined };
@@ -46,7 +45,6 @@ export interface LightFilesParts {
   readonly onFailure: (error: DiskError) => void;
 }
 
-/** The log, once it is open. */
 export interface OpenLog {
   readonly writtenEnd: number;
   readonly flushedEnd: number;
@@ -130,13 +128,12 @@ export class LightFiles {
     feed.advance(start);
   }
 
-  /** Notes that a scan of the log has skipped the damaged range from `from` to `end`. */
   noteDamage(from: number, end: number): void {
     if (end > this.state.end) this.gaps.starts.add(from);
   }
 
   /**
-   * Call it when the repair of all gaps has ended. If the repair has brought any record back, this
+   * Call this when the repair of all gaps has ended. If the repair has brought any record back, this
    * reads the whole log again and blocks meanwhile. `feed` must have no pending changes.
    */
   closeGaps(feed: LightFeed): void {
@@ -168,7 +165,7 @@ export class LightFiles {
     });
   }
 
-  /** Call it after recovery. `removeFolder` removes a topic's folder of consume queues. */
+  /** Call this after recovery. `removeFolder` removes a topic's folder of consume queues. */
   start(log: OpenLog, removeFolder: (name: string) => void): void {
     this.#log = log;
     this.#unlessFull(() => {
@@ -202,7 +199,9 @@ export class LightFiles {
     this.#checkpoint.start();
   }
 
-  /** Call it before the log is cut. Throws `DiskError`, and can then be repeated. */
+  /**
+   * Drops the changes from `logOffset` on. Call this before the log is cut. Repeat after a `DiskError`.
+   */
   cutTo(logOffset: number): void {
     if (logOffset < this.state.end) {
       this.#checkpoint.cancelRound();
@@ -242,7 +241,7 @@ export class LightFiles {
   #load(): void {
     const { checkpoint, options, runtime, segments } = this.#parts;
     const isOurs = checkpoint.point !== undefined;
-    // If a version without light queues has replicated them, the store has only the journal's queue.
+    // If a version without light queues has replicated their records, only the journal's queue exists.
     const hasJournal = runtime.disk.exists(`${options.folder}/consumequeue/${LIGHT_JOURNAL_TOPIC}`);
     this.isUsed = hasJournal || runtime.disk.exists(this.#folder) || this.#rocketmq.hasGuard;
     this.state.entries.segments.load('derived');
@@ -288,7 +287,9 @@ export class LightFiles {
     return isInLog || this.#isDamagedAt(last.logOffset);
   }
 
-  /** Whether the log is damaged here. If so, the table is kept: another broker may have the message. */
+  /**
+   * Whether the log is damaged at `logOffset`. The table is then kept: a replica may have the message.
+   */
   #isDamagedAt(logOffset: number): boolean {
     const { checkpoint, segments } = this.#parts;
     const validEnd = checkpoint.point?.logOffset ?? 0;

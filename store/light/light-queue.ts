@@ -1,4 +1,6 @@
-/** One light queue, as consumers see it. Do not keep it beyond the turn: its number may be reused. */
+/**
+ * One light queue, as consumers see it. Do not keep it beyond the turn: its queue number may be reused.
+ */
 import type { LightEntry } from './light-entries.ts';
 import type { LightState } from './light-state.ts';
 import type { QueuePage } from './light-table.ts';
@@ -37,7 +39,7 @@ export class LightQueue {
     return this.#page.nextOffsets[this.#slot] as number;
   }
 
-  /** The first offset whose message is still in the log; `maxOffset` if none is. It may read files. */
+  /** The first offset whose message is still in the log; `maxOffset` if none is. May read from disk. */
   get minOffset(): number {
     const { logStart, state } = this.#parts;
     if (logStart() === 0 && this.#hasMessagesInLog) return 0;

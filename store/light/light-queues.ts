@@ -79,7 +79,10 @@ export class LightQueues {
     this.files.start(...args);
   }
 
-  /** Fills the gaps. `isRepairing` begins the repair of a record, and returns true until it has ended. */
+  /**
+   * Fills the gaps. `isRepairing` starts the repair of a record, and returns true until the repair
+   * ends.
+   */
   repairWith(isRepairing: (logOffset: number) => boolean): void {
     const { starts } = this.files.gaps;
     if (starts.size === 0) return;
@@ -105,7 +108,6 @@ export class LightQueues {
     return new LightQueue(this.#queueParts, number, name);
   }
 
-  /** The offset of the queue's next message, confirmed or not. */
   nextOffset(name: string): number {
     return this.feed.nextOffset(name);
   }
@@ -113,7 +115,7 @@ export class LightQueues {
   /**
    * Adds the log offset of the first unread message to a commit, if the log has a renumbered message.
    * Brokers may give a renumbered message different queue offsets, but its log offset is the same on
-   * all.
+   * all brokers.
    */
   withPosition(commit: JournalChange): JournalChange {
     const { state } = this.files;
@@ -174,7 +176,7 @@ export class LightQueues {
     }
   }
 
-  /** The log before this offset is likely not cached: it predates this process, or is too far back. */
+  /** The log before this offset is likely not cached: an earlier process wrote it, or it is too old. */
   get #coldEnd(): number {
     const { memoryBytes } = this.#parts.options.readLimits;
     return Math.max(this.#openedEnd, this.files.state.end - memoryBytes);

@@ -29,7 +29,7 @@ import { StoredMessages } from './stored-messages.ts';
 
 /** If more than this many bytes are staged, the next append writes them first. */
 export const STAGED_BYTES_MAX = 8 * 1024 * 1024;
-/** The same limit for copied records. It keeps a catching-up replica within its in-memory tail. */
+/** The same limit for copied records, so that a replica that catches up does not outgrow its tail. */
 const COPIED_BYTES_MAX = 512 * 1024;
 
 export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords'> {
@@ -52,7 +52,7 @@ export interface StoreFacts extends Pick<StoreParts['recovered'], 'hasCutRecords
   readonly wasOurs: boolean;
   /** Whether the checkpoint file was missing at startup: the store is new, or the file was removed. */
   readonly lacksCheckpoint: boolean;
-  /** Whether the log's first files were, or may have been, missing at startup though not expired. */
+  /** Whether the log's first files were, or may have been, missing at startup without having expired. */
   readonly lacksStart: boolean;
   /** Whether the last files of the log were missing at startup, or the log's end was damaged. */
   readonly lacksLastFiles: boolean;
@@ -136,7 +136,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.confirm();
   }
 
-  /** Applies the policy again. Call it when something that the policy depends on has changed. */
+  /** Recomputes the confirm offset. Call this when something that the policy depends on has changed. */
   confirm(): void {
     const { copier, log, dispatch } = this.parts;
     copier.register();
@@ -207,7 +207,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   appendRecords(bytes: Buffer, start: number, end: number): number {
     const { copier, guard, log } = this.parts;
     if (log.stagedBytes > COPIED_BYTES_MAX) this.#writeStaged();
-    // Register the copied records before their memory is reused, which is possible once written.
+    // Register the copied records now: once they are written, their memory may be reused.
     if (log.stagedBytes === 0) copier.register();
     if (!guard.hasRoom || this.#isClosed) return start;
     return copier.copy(bytes, start, end);
@@ -248,7 +248,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   /**
-   * Writes the appended messages, confirms what the policy allows, and notifies observers. Call it
+   * Writes the appended messages, confirms what the policy allows, and notifies observers. Call this
    * once a turn.
    */
   commit(): void {
@@ -333,7 +333,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     });
   }
 
-  /** Whether a crash could still bring back messages of a topic from `removeTopicDurably`. */
+  /** Whether a crash could still bring back messages that `removeTopicDurably` has removed. */
   get hasUnsafeRemovals(): boolean {
     return this.#writeBehind.isCheckpointRequested;
   }
@@ -385,7 +385,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return this.#housekeeping.retention;
   }
 
-  /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
+  /** Checks the disk and removes expired files. `isRequested` is true if an administrator has asked. */
   clean(isRequested = false): void {
     changeState(() => {
       if (!this.#isClosed) this.#housekeeping.clean(isRequested);
@@ -450,7 +450,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     await this.close();
   }
 
-  /** Makes queues and index durable, unless recovery would be quicker. Returns whether they are. */
+  /** Makes queues and index durable, unless recovery would be quicker. Returns whether it did. */
   async #finish(): Promise<boolean> {
     const isFinished = this.#isDeclined || this.#writeBehind.shouldFinish;
     if (isFinished) this.#writeBehind.finishNow();

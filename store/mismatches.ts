@@ -61,7 +61,7 @@ function queueFolders(disk: Disk, options: StoreOptions): string[] {
   );
 }
 
-/** Finds index files of the wrong size. RocketMQ accepts them, so they outlive a change of options. */
+/** Finds index files of the wrong size. RocketMQ accepts such files after a change of its options. */
 function findIndexMismatch(disk: Disk, options: StoreOptions): string | undefined {
   if (!options.isIndexed) return undefined;
   const { index } = storeFolders(options);

@@ -13,7 +13,6 @@ export interface StoreObserver {
   readonly onArrival?: OnArrival;
   /** Called for each new confirmed message of a light queue. */
   readonly onLightArrival?: (name: string) => void;
-  /** Called when a watermark has changed. */
   readonly onWatermark?: () => void;
   /** Called when the messages from `from` on are lost: their write failed, or the log was cut. */
   readonly onLost?: (from: LogOffset) => void;

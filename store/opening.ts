@@ -72,7 +72,6 @@ import { requireValidOptions, type StoreOptions } from './store-options.ts';
 
 export type StoreRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
 
-/** The parts of a recovered store. */
 export interface StoreParts {
   readonly runtime: StoreRuntime;
   readonly options: StoreOptions;
@@ -154,7 +153,6 @@ async function requireUsable(runtime: StoreRuntime, options: StoreOptions): Prom
   }
 }
 
-/** The resources to release if the store cannot be opened. */
 type Held = Pick<StoreParts, 'lock' | 'background'>;
 
 /** If the log was just converted from DLedger, `committed` is how far RocketMQ had committed it. */
@@ -340,7 +338,7 @@ function openFilesEnd(
   return filesEnd;
 }
 
-/** Refuses a log with a missing folder, except in a DLedger group, where missing files are copied. */
+/** Refuses a log with a missing folder, except in a DLedger group, which can copy the missing files. */
 function requireWholeFolders(
   disk: Disk,
   options: StoreOptions,
@@ -414,7 +412,7 @@ function openIndex(
   return isIndexed ? new MessageIndex(deps, folder, size) : undefined;
 }
 
-/** Opens the log's files. They track their own unsynced folders: names are synced one by one. */
+/** Opens the log's files. The log has its own `unsyncedFolders`, as it syncs each new name at once. */
 function openLogSegments(
   runtime: StoreRuntime,
   options: StoreOptions,
@@ -442,7 +440,7 @@ function openLog(
 ): CommitLog {
   const { end, hasLeftovers, isCutAtDamage, isRebuilt, skipped, start } = recovered;
   if (isCutAtDamage) runtime.log.warn(CUT_AT_DAMAGE, { from: end });
-  // Note the loss: no other broker may have the unconfirmed record, so prefer an intact log as master.
+  // Note the loss, so that elections prefer an intact log: no other broker may have the lost record.
   const hasGap = options.confirmBy && skipped.some(({ from }) => from >= files.confirmedEnd);
   if (isCutAtDamage || hasGap || recovered.registeredEnd < end) files.filesEnd.noteLoss();
   const leftoversEnd = saveLeftovers(runtime, files, end);

@@ -99,7 +99,7 @@ export class RawLog {
     return this.#parts.repair.log.storeTimeOf(offset);
   }
 
-  /** Like `check`, for the next record that a replica needs. It must get past even a lost record. */
+  /** Like `check`, for the next record that a replica needs. If it is lost, padding will replace it. */
   prepareCopy(offset: number): boolean {
     this.#parts.repair.log.neededAt = offset;
     return this.check(offset);
@@ -115,7 +115,6 @@ export class RawLog {
     return repair.log.request(start, log.writtenEnd - start);
   }
 
-  /** Store time of the oldest record. */
   findFirstStoreTime(): number | undefined {
     return this.#records.storeTimeOf(this.#parts.log.minOffset);
   }
@@ -134,12 +133,10 @@ export class RawLog {
     return copy.length > 0 && this.#parts.log.copy(copy, offset) === copy.length ? copy : undefined;
   }
 
-  /** The offset of the record, if the header of an entry begins at `offset`; otherwise `offset`. */
   skipHeader(offset: number): number {
     return this.#records.skipHeader(offset);
   }
 
-  /** Where the files of the log begin, in ascending order. */
   get fileStarts(): readonly number[] {
     return this.#parts.log.segments.starts;
   }
@@ -177,7 +174,7 @@ export class RawLog {
     };
     const end = log.writtenEnd;
     const options = { until: end, validEnd: end, rejectsChanged: request, onDamage: request };
-    // Also search from the first record that was damaged at startup, because dispatch has passed it.
+    // If needed, search again from the first damage found at startup, because dispatch has passed it.
     for (const from of [dispatch.end, Math.min(dispatch.end, recovered.skipped[0]?.from ?? end)]) {
       if (found.starts.length >= count) break;
       found.starts = [];

@@ -21,7 +21,7 @@ export type LogStore = Pick<
   | 'observe'
 >;
 
-/** Single records by their log offsets, and the means to read without waiting for the disk. */
+/** Reads single records by log offset, also without waiting for the disk. */
 export type RecordStore = Pick<
   MessageStore,
   | 'findRecord'

@@ -1,6 +1,4 @@
-/**
- * The options of a store. Their names follow our style; the broker maps RocketMQ's keys to them.
- */
+/** The options of a store. Their names follow our style; the broker maps RocketMQ's keys to them. */
 
 import type { Host } from '../protocol/mod.ts';
 import type { StoreOwner } from './files/owner.ts';
@@ -13,7 +11,6 @@ import type { ReadLimits } from './reading/queue-reader.ts';
 import type { DiskLevels } from './retention/disk-guard.ts';
 
 export interface StoreOptions {
-  /** The store's root folder. */
   readonly folder: string;
   /** The log's folder; by default `commitlog` in the root. */
   readonly commitLogFolder?: string;
@@ -50,7 +47,7 @@ export interface StoreOptions {
   readonly confirmBy?: ConfirmPolicy;
   /** Whether other brokers are known to have this log. See `RawLog.noteCopies`. */
   readonly hasCopies: boolean;
-  /** Whether a master will send the records again that recovery cuts off the log. */
+  /** Whether a master will resend the records that recovery cuts off the log. */
   readonly startsAsReplica: boolean;
   /** Whether new records get a seal even if the log has no copies. */
   readonly sealsRecords: boolean;

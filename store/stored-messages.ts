@@ -95,9 +95,7 @@ export class StoredMessages {
 
   // Topics and queues
 
-  /**
-   * The handle of a topic, created if missing. A topic takes no disk space before it has messages.
-   */
+  /** The handle of a topic, created if missing. A topic takes no disk space before it has messages. */
   topic(name: string): StoredTopic {
     return this.parts.queues.topic(name);
   }
@@ -135,7 +133,6 @@ export class StoredMessages {
     return this.parts.compaction;
   }
 
-  /** The size of a compacted queue's own files. */
   compactedBytesOf(queue: ConsumeQueue): number {
     return compactedOf(queue)?.bytes ?? 0;
   }
@@ -144,7 +141,6 @@ export class StoredMessages {
     return this.parts.queues.names;
   }
 
-  /** The topic's queues, both those on disk and those looked up so far. */
   queuesOf(topic: string): ConsumeQueue[] {
     return this.parts.queues.queuesOf(topic);
   }
@@ -195,7 +191,6 @@ export class StoredMessages {
     return compacted && findCompacted(compacted, offset);
   }
 
-  /** Returns the tier if only the tier can have the message. */
   tierOf(queue: ConsumeQueue, offset: number): TopicTier | undefined {
     return findTier(queue, offset, this.parts.log.minOffset, this.parts.repair);
   }
@@ -251,7 +246,6 @@ export class StoredMessages {
     }
   }
 
-  /** Starts the repair of the queue's entries from `first` to `end`, which do not match the log. */
   repair(queue: ConsumeQueue, first: number, end: number): void {
     this.parts.repair.request(queue, first, end);
   }
@@ -348,7 +342,7 @@ export class StoredMessages {
     return this.parts.repair.log.request(offset);
   }
 
-  /** Searches only the messages in the log; see `times.search`. */
+  /** Does not search tiered storage; `times.search` does. */
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {
     return offsetByTime(queue, timeMs, boundary, this.parts.repair.log.storeTimeOf);
   }
@@ -374,7 +368,6 @@ export class StoredMessages {
     return this.parts.indexBuild?.missingBytes ?? 0;
   }
 
-  /** Stops the background work that reads from the disk. */
   protected stopReading(): void {
     this.parts.compaction.stop();
     this.parts.repair.stop();

@@ -20,7 +20,7 @@ export interface LightStateParts {
   readonly onDamage: (entry: number) => never;
 }
 
-/** The lower limits of a search. */
+/** A search goes back no further than this queue offset and this entry number. */
 interface Limits {
   readonly queueOffset: number;
   readonly entry: number;
@@ -82,7 +82,7 @@ export class LightState {
     }
   }
 
-  /** Raises the queue's next offset to `offset`. `logOffset` is the record that says so, or 0. */
+  /** Raises the next offset to `offset`. `logOffset` is the journal record of this change, or 0. */
   setEnd(name: string, offset: number, logOffset: number, lastStoreMs = 0): void {
     const queue = this.#require(name);
     const { heads, nextOffsets, seconds } = this.table.change(queue);
@@ -164,7 +164,6 @@ export class LightState {
     return low;
   }
 
-  /** Throws `DiskError`. */
   entry(number: number): LightEntry {
     const { cold, entries, onDamage } = this.#parts;
     if (cold.isTrying && number < Math.max(this.openedEnd, entries.end - CACHED_ENTRIES)) {
@@ -190,7 +189,8 @@ export class LightState {
       const number = links[level] as number;
       const blockStart = end - 1 - ((end - 1) % (LINK_STEPS[level] as number));
       if (number < limits.entry || blockStart < limits.queueOffset) continue;
-      // The entry is further back if offsets are missing, because the log has lost their messages.
+      // Check the entry's offset: it is lower than `blockStart` if the log has lost the messages
+      // between.
       const entry = this.entry(number);
       if (entry.queueOffset >= limits.queueOffset) return entry;
     }
@@ -199,9 +199,9 @@ export class LightState {
 
   /**
    * Adds a message. Its offset may be lower than expected for two reasons. Either RocketMQ deleted the
-   * queue, which its log does not show. Or the writer lost a message or did not know light queues; then
-   * the queue must stay. The journal tells the cases apart: only Gantry writes it, and logs each
-   * removal.
+   * queue, which RocketMQ's log does not show. Or the writer lost a message or did not know light
+   * queues; then the queue must stay. The journal tells the cases apart: only Gantry writes the
+   * journal, and Gantry records each removal there.
    */
   #addMessage({ isStated, name, offset, record }: LightChange): void {
     const { logOffset, size, storeTimestamp, tagsHash } = record;

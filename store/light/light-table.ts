@@ -19,7 +19,7 @@ export class QueuePage {
   heads: Float64Array = new Float64Array(PAGE_SLOTS);
   /** The store time of each queue's newest message, in seconds. */
   seconds: Uint32Array = new Uint32Array(PAGE_SLOTS);
-  /** See `light-entries.ts`. Empty until a queue of the page is long enough to have an anchor. */
+  /** Links to anchors (see `light-entries.ts`). Empty until a queue of the page has an anchor. */
   anchors: Float64Array = new Float64Array(0);
   readonly offsets: OffsetRows = new OffsetRows();
 
@@ -87,7 +87,6 @@ export class LightTable {
     return queue;
   }
 
-  /** Resets the queue to its state before the first message. */
   reset(queue: number): void {
     const page = this.change(queue);
     const slot = queue & SLOT_MASK;

@@ -13,7 +13,7 @@ export const NO_NUMBER = -1;
 
 const NAME_BYTES_MAX = 255;
 const PLACES_MIN = 64;
-/** The name that is being looked up. It has room for one character more than the longest name. */
+/** Buffer for the name being looked up. It has room for one character more than the longest name. */
 const wanted = Buffer.alloc(NAME_BYTES_MAX + 4);
 
 export class NamePage {
@@ -24,7 +24,6 @@ export class NamePage {
   bytes: Buffer = Buffer.alloc(0);
   usedBytes = 0;
 
-  /** Whether the name in `slot` begins with the first `length` bytes of `other`. */
   beginsWith(slot: number, other: Buffer, length: number): boolean {
     if ((this.lengths[slot] as number) < length) return false;
     const { bytes } = this;
@@ -85,7 +84,6 @@ export class NameIndex {
     this.#rehash();
   }
 
-  /** The number that the next new name gets. */
   get nextNumber(): number {
     return this.#free.at(-1) ?? this.pages.length * PAGE_SLOTS;
   }
@@ -94,7 +92,6 @@ export class NameIndex {
     return (this.pages[number >> PAGE_BITS]?.lengths[number & SLOT_MASK] ?? 0) > 0;
   }
 
-  /** The name's number, or `NO_NUMBER`. */
   find(name: string): number {
     return (this.#places[this.#search(name)] as number) - 1;
   }
@@ -148,7 +145,7 @@ export class NameIndex {
     return numbers;
   }
 
-  /** The place of the name, or the free place where it belongs. */
+  /** The name's index in `#places`, or the free index where the name belongs. */
   #search(name: string): number {
     this.#encode(name);
     const [length, hash, places] = [this.#length, this.#hash, this.#places];

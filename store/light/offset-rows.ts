@@ -56,7 +56,6 @@ export class OffsetRows {
     this.#add(slot, group, offset);
   }
 
-  /** Lowers the queue's offsets to `end`. */
   limit(slot: number, end: number): void {
     for (let row = this.firstRows[slot] as number; row !== NO_ROW; row = this.#after(row)) {
       this.offsets[row] = Math.min(end, this.offsets[row] as number);

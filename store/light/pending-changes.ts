@@ -19,7 +19,7 @@ export class PendingChanges {
   /** The changes before this index have been removed by `take`. */
   #first = 0;
   #order = 0;
-  /** Changes from this `order` on are not in the maps yet. Many are removed before any query. */
+  /** Changes from this `order` on are not in the maps yet. Many changes are taken before any query. */
   #indexedEnd = 0;
   /** The `order` of the last change that is not a message. */
   #lastJournalOrder = NEVER;
@@ -54,7 +54,6 @@ export class PendingChanges {
     return pending.change;
   }
 
-  /** Forgets the changes whose records end after `logEnd`. */
   rollBack(logEnd: number): void {
     const last = this.#waiting.at(-1);
     if (last === undefined || endOf(last) <= logEnd) return;

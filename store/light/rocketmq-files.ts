@@ -46,7 +46,9 @@ export class RocketmqFiles {
     return this.#disk.exists(this.#guard);
   }
 
-  /** The light queues that have a folder. If `enableLmq` is off, a topic can have such a name too. */
+  /**
+   * The light queues that have a folder. Skips topics, which can have such names without `enableLmq`.
+   */
   listQueues(): string[] {
     const names = foldersIn(this.#disk, `${this.#root}/consumequeue`).filter(isLightName);
     if (names.length === 0) return names;
@@ -99,12 +101,10 @@ export class RocketmqFiles {
     return { files: [...files], folders };
   }
 
-  /** Throws `DiskError`. */
   addGuard(): void {
     makeDurableFolder(this.#disk, `${this.#guard}/0`);
   }
 
-  /** Rejects with a `DiskError`. */
   async removeGuard(): Promise<void> {
     if (!this.hasGuard) return;
     await this.#disk.remove(this.#guard);

@@ -17,7 +17,6 @@ import { requireDiskError } from '../files/store-error.ts';
 export const BLOCK_BYTES = 256 * 1024;
 const BLOCKS_MIN = 16;
 const BLOCKS_MAX = 64;
-/** Number of replaced blocks to remember. */
 const REMEMBERED = 256;
 /** Reading a whole block takes as long as this many single reads. */
 const READS_TO_LOAD = 8;
@@ -85,7 +84,6 @@ export class BlockCache {
     this.#blocksMax = BLOCKS_MIN;
   }
 
-  /** Frees the memory if it was not used since the last call. */
   trim(): void {
     if (this.#reads === this.#readsAtTrim) this.clear();
     this.#readsAtTrim = this.#reads;
@@ -106,7 +104,6 @@ export class BlockCache {
     return undefined;
   }
 
-  /** Counts a read of a block that is not loaded. Returns whether the block is worth loading. */
   #shouldLoad(number: number): boolean {
     const before = this.#known(number - 1);
     if (before !== undefined && before.reads >= READS_TO_LOAD) {

@@ -22,8 +22,8 @@ export class ColdLog {
   }
 
   /**
-   * Call it before reading these bytes. It ends the running `ColdFiles` attempt unless they are loaded.
-   * If it returns true, read only these bytes, and do not use the block cache.
+   * Call this before reading these bytes. Ends the running `ColdFiles` attempt unless they are loaded.
+   * If the result is true, read only these bytes, and do not use the block cache.
    */
   require(offset: number, bytes: number): boolean {
     const log = this.#log;

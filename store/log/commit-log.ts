@@ -81,9 +81,9 @@ export class CommitLog {
     this.#appendedEnd = end;
     this.#writtenEnd = end;
     this.#flushedEnd = end;
-    // The log may have been cut before the last stop.
+    // Treat the rest of the files as old data, because the log may have been cut before the last stop.
     this.#staleEnd = Math.max(end, segments.end);
-    // The process may have stopped while this file was being created.
+    // Sync an unused last file, because the process may have stopped while creating it.
     const last = segments.starts.at(-1);
     if (last !== undefined && last >= end) this.#nextFile.sync(last);
   }
@@ -123,15 +123,13 @@ export class CommitLog {
     return this.#tail.chunkFor(bytes);
   }
 
-  /** Whether a record of `bytes` fits into the current file. */
   fits(bytes: number): boolean {
     const { fileBytes } = this.segments;
-    // `%` is slow for numbers beyond 32 bits.
+    // Avoid `%`, which is slow for numbers beyond 32 bits.
     const fileEnd = (Math.floor(this.#appendedEnd / fileBytes) + 1) * fileBytes;
     return this.#appendedEnd + bytes + MARK_BYTES <= fileEnd;
   }
 
-  /** Whether any file can hold a record of `bytes`. */
   mayHold(bytes: number): boolean {
     return bytes + MARK_BYTES <= this.segments.fileBytes;
   }
@@ -177,7 +175,6 @@ export class CommitLog {
     if (this.#writtenEnd >= this.#nextFileFrom) this.#makeNextFile();
   }
 
-  /** Drops all records that were appended but not yet written. */
   dropStaged(): void {
     this.#staleEnd = Math.max(this.#staleEnd, this.#appendedEnd);
     this.#cut(this.#writtenEnd);
@@ -285,7 +282,7 @@ export class CommitLog {
     this.#syncNext(0, done);
   }
 
-  /** Ignores the result of a running sync. */
+  /** Stops background work. The result of a running sync is ignored. */
   stop(): void {
     this.#isStopped = true;
     this.prefetcher.clear();
@@ -324,8 +321,8 @@ export class CommitLog {
   }
 
   /**
-   * Copies written bytes to `into` at `to`. Made for consumers, which read many short runs close to
-   * each other. Returns true if some bytes came from files, which may be damaged. Throws
+   * Copies written bytes to `into` at `to`. It is optimized for consumers, which read many short ranges
+   * close to each other. Returns true if some bytes came from files, which may be damaged. Throws
    * `DiskError`.
    */
   copyRun(offset: number, bytes: number, into: Buffer, to: number): boolean {
@@ -440,8 +437,8 @@ export class CommitLog {
       return;
     }
     const path = this.segments.pathOf(start);
-    // If the file cannot be opened, treat that as a failed sync. A failed write would refuse the
-    // senders.
+    // If the file cannot be opened, end the process as after a failed sync. Reporting a failed write
+    // would refuse the senders.
     const file = syncOrEnd(() => this.#files.pin(path));
     file.sync(
       orEnd(() => {
@@ -452,7 +449,6 @@ export class CommitLog {
     );
   }
 
-  /** Creates the next file before it is needed. */
   #makeNextFile(): void {
     const { end, fileBytes } = this.segments;
     const aheadBytes = Math.min(NEXT_FILE_AHEAD_BYTES, fileBytes / 4);
@@ -460,7 +456,9 @@ export class CommitLog {
     this.#nextFileFrom = this.segments.end - aheadBytes;
   }
 
-  /** Stops creating the next file, and adds it to `segments`. Otherwise a removal would miss it. */
+  /**
+   * Stops creating the next file, and adds the file to `segments`, so that a removal does not miss it.
+   */
   #finishCreation(): void {
     if (this.#nextFile.stopCreation()) this.segments.add(this.segments.end);
   }

@@ -76,7 +76,6 @@ export function isFillerAt(view: DataView, at: number): boolean {
   return view.getInt32(at) === MAGIC_FILLER && view.getInt32(at + 4) >= BLANK_BYTES;
 }
 
-/** Whether a blank record or a filler is at `at`. */
 export function isBlankAt(view: DataView, at: number): boolean {
   return view.getInt32(at + RECORD.magic) === MAGIC_BLANK || isFillerAt(view, at);
 }
@@ -86,7 +85,7 @@ export function writeBlank(view: DataView, at: number, bytes: number, isFiller: 
   view.setInt32(at + 4, isFiller ? bytes : MAGIC_BLANK);
 }
 
-/** The size of the record, entry, blank record or filler at `at`. Needs `BLANK_BYTES`. */
+/** The size of the record, entry, blank record or filler at `at`. Reads `BLANK_BYTES` bytes. */
 export function sizeAt(view: DataView, at: number): number {
   const first = view.getInt32(at);
   return first === MAGIC_ENTRY || first === MAGIC_FILLER ? view.getInt32(at + ENTRY.size) : first;

@@ -22,7 +22,7 @@ import { writeText } from '../files/store-files.ts';
 
 /** A smaller step of the clock is not treated as a jump. */
 export const JUMP_MS = 60_000;
-/** Maximum number of gaps. Beyond it, the shortest gap in the older half counts as age. */
+/** Maximum number of gaps. Beyond it, the shortest of the older gaps is dropped, and counts as age. */
 const GAPS_MAX = 32;
 /** The file never grows, so that it can be written on a full disk. */
 const FILE_BYTES = 2048;
@@ -82,7 +82,7 @@ export class ExpiryClock {
     return Math.floor(cutoffMs);
   }
 
-  /** The time for new records. It checks for jumps, so that no record is stored in an unnoticed one. */
+  /** The time for new records. Checks for a jump first, so that its gap is saved before any record. */
   wallMs(): number {
     const wallMs = this.#runtime.clock.wallMs();
     if (Math.abs(wallMs - this.#nowMs) > JUMP_MS) this.#advance();
@@ -99,7 +99,6 @@ export class ExpiryClock {
     return { nowMs: Math.floor(this.#nowMs), gaps: this.#gaps };
   }
 
-  /** Continues from the master's time and gaps. */
   adopt({ gaps, nowMs }: ExpiryTime): void {
     const isJump = gaps.at(-1)?.toMs !== this.#gaps.at(-1)?.toMs;
     this.#countOn(nowMs);

@@ -47,7 +47,6 @@ export class Flusher {
     if (!this.#isSyncing) this.#sync();
   }
 
-  /** Starts no more syncs; a running one may finish. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();

@@ -65,7 +65,7 @@ export function wasUnreadable(segments: Segments, end: number): boolean {
   return segments.salvage(end - 1, 1)[0] === LOST_BYTE;
 }
 
-/** Writes the end mark even if the file reads as zeros, as the disk may differ after a failed sync. */
+/** Writes the end mark even if the file reads as zeros: after a failed sync the disk may differ. */
 export function markEnd(segments: Segments, end: number): void {
   const mark = Buffer.alloc(MARK_BYTES);
   if (!segments.tryRead(mark, end)) clearUnreadable(segments, end, end);

@@ -79,12 +79,11 @@ export class LogPrefetcher {
     this.#source = source;
   }
 
-  /** Number of the leading reader's part; -1 while idle. */
   get head(): number {
     return this.#head;
   }
 
-  /** Whether the part is being loaded, or is among the next ones. If so, `onLoaded` will be called. */
+  /** Whether the part is loading, or is about to be loaded. If so, `onLoaded` will be called. */
   isPending(part: number): boolean {
     return this.#loading >= 0 && part >= this.#loading && part <= this.#head + PARTS_AHEAD;
   }
@@ -132,7 +131,6 @@ export class LogPrefetcher {
     this.#passedStart = this.#passedEnd = 0;
   }
 
-  /** Frees the memory if it was not used since the last call. */
   trim(): void {
     if (!this.#wasRead) this.clear();
     this.#wasRead = false;

@@ -54,9 +54,11 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
-  /** Finds where the log goes on after invalid bytes beyond `validEnd`. If unset, `error` is thrown. */
+  /**
+   * Finds where the log continues after invalid bytes beyond `validEnd`. If unset, read errors throw.
+   */
   readonly findDamageEnd?: (offset: number, error?: DiskError) => number | undefined;
-  /** Reports damage. `error` is set for unreadable bytes; it is thrown unless the log has copies. */
+  /** Reports damage. `error` is set for unreadable bytes. A log without copies throws it instead. */
   readonly onDamage?: (from: number, end: number, error?: DiskError) => void;
   /** Whether a record with `isChanged` counts as invalid. By default, the scan visits the record. */
   readonly rejectsChanged?: (offset: number) => boolean;
@@ -100,14 +102,17 @@ export class ScannedRecord {
     return this.logOffset + this.size;
   }
 
-  /** The end of the properties without the seal, which is unique and would defeat the scan's cache. */
+  /**
+   * The end of the properties without the seal. Each seal differs, and would defeat `PropertyScan`'s
+   * cache.
+   */
   get ownPropertiesEnd(): number {
     return this.isSealed ? this.propertiesEnd - SEAL_BYTES : this.propertiesEnd;
   }
 
   /**
-   * Whether the record is torn, or an entry that RocketMQ cut. Cut entries stay in the file; only their
-   * older term shows that.
+   * Whether the record is torn, or is a DLedger entry that RocketMQ has truncated. Truncated entries
+   * stay in the file, and are recognized only by their older term.
    */
   isAfterEnd(termBefore: number, mayBeTorn: boolean): boolean {
     return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.#isTorn);
@@ -243,7 +248,7 @@ export class LogScan {
   run(start: number, visit: (record: ScannedRecord) => void, options: ScanOptions = {}): number {
     this.#rewriteFrom = options.rewriteFrom ?? Number.POSITIVE_INFINITY;
     this.#checkedEnd = start;
-    // The files may have changed since the last read.
+    // Discard the buffer's content, because the files may have changed since the last read.
     this.#filled = 0;
     const end = this.#visitAll(start, visit, options);
     this.#rewrite();
@@ -380,7 +385,6 @@ export function recordBefore(segments: Segments, end: number): number {
   return new LogScan(segments).find(start)?.logOffset ?? -1;
 }
 
-/** Logs that messages were lost in a damaged part of the log. */
 export function logDamage(log: Log, segments: Segments, from: number, end: number): void {
   const file = segments.pathOf(segments.startFor(from));
   log.error('The commit log is damaged: messages are lost', { file, from, end });

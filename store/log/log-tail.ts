@@ -59,12 +59,10 @@ export class LogTail {
     this.current = this.#begin(start, 0);
   }
 
-  /** Log offset of the first byte in memory. */
   get start(): number {
     return (this.#chunks[0] as Chunk).start;
   }
 
-  /** The chunk for the next `bytes`: the current one, or a new one after it. */
   chunkFor(bytes: number): Chunk {
     const { current } = this;
     return current.hasRoom(bytes) ? current : this.#begin(current.end, bytes);
@@ -75,7 +73,6 @@ export class LogTail {
     this.#begin(offset, 0);
   }
 
-  /** The chunk that holds the byte at `offset`. */
   find(offset: number): Chunk | undefined {
     if (offset < (this.#chunks[0] as Chunk).start) return undefined;
     for (let index = this.#chunks.length - 1; index >= 0; index--) {

@@ -26,7 +26,7 @@ export interface TailPage {
 }
 
 export class LostFiles {
-  /** Set by the owner: the start of a tail that is not copied yet. Cleanup never removes that tail. */
+  /** Set by the owner: the start of a tail that is not copied yet. Retention never removes that tail. */
   heldFrom = (): number => Number.POSITIVE_INFINITY;
   readonly #disk: Disk;
   readonly #root: string;
@@ -108,7 +108,7 @@ export class LostFiles {
     this.#disk.syncFolder(this.#folder);
   }
 
-  /** Do not call it during a `save`. */
+  /** Deletes discarded and incomplete copies. Do not call this during a `save`. */
   async removeUnfinished(): Promise<void> {
     for (const { name } of this.#disk.list(this.#folder)) {
       if (name.endsWith(UNFINISHED)) await this.#disk.remove(`${this.#folder}/${name}`);

@@ -56,7 +56,7 @@ export class Preallocation {
     });
   }
 
-  /** Call it before files are added or removed. Returns whether a new file may exist. */
+  /** Call this before files are added or removed. Returns whether a new file may exist. */
   stopCreation(): boolean {
     const creation = this.#creation;
     this.#creation = undefined;

@@ -13,9 +13,7 @@ import {
   SYS_FLAG,
 } from '../../protocol/mod.ts';
 
-/**
- * Size of the fields between hosts and body: reconsumeTimes, preparedTransactionOffset, bodyLength.
- */
+/** Size of the fields between hosts and body: reconsumeTimes, preparedTransactionOffset, bodyLength. */
 export const BEFORE_BODY_BYTES = 16;
 export const TOPIC_BYTES_MAX = 255;
 /** Longer topic names need version 2 of the record format. */

@@ -22,7 +22,7 @@ export class RecordReader {
   readonly #head: Buffer = Buffer.alloc(HEAD_BYTES);
   readonly #headView = viewOf(this.#head);
 
-  /** If `cold` is given, reads take part in the attempts of `ColdFiles`. */
+  /** If `cold` is given, a read of data that is not loaded ends the running `ColdFiles` attempt. */
   constructor(log: CommitLog, cold?: ColdLog) {
     this.#log = log;
     this.#cold = cold;

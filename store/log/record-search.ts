@@ -9,7 +9,6 @@ const MAGIC_START = Buffer.from([MAGIC_V1 >> 24, MAGIC_V1 >> 16, MAGIC_V1 >> 8])
 
 type Accepts = (offset: number) => boolean;
 
-/** The first offset in [from, end) at which a record may begin and which the caller accepts. */
 export function findFirstPlace(
   segments: Segments,
   from: number,

@@ -20,7 +20,7 @@ export function findTerms(segments: Segments, end: number): Term[] {
   let lastEnd = segments.start;
   const visit = (record: ScannedRecord): void => {
     const { term } = record;
-    // After a damaged part, the scan finds a record without its header.
+    // Ignore the term of the first record after damage, because the scan finds it without its header.
     const isOwnTerm = record.headerBytes > 0 || record.start === lastEnd || terms.length === 0;
     if (isOwnTerm && !record.isChanged && term !== terms.at(-1)?.term) {
       terms = term === 0 ? [{ term, start: segments.start }] : [...terms, { term, start: lastEnd }];

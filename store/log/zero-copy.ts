@@ -52,7 +52,7 @@ export class ZeroCopyBytes {
     this.buffers.push(chunk.buffer.subarray(start, end));
   }
 
-  /** Returns the added bytes, which the caller fills. */
+  /** Adds room for `bytes`, and returns the buffer that the caller must fill. */
   addRoom(bytes: number, pool: ReadBuffers): Buffer {
     const buffer = pool.take(bytes);
     const room = buffer.subarray(0, bytes);

@@ -75,7 +75,7 @@ function findDifferent({ queues }: AlignmentParts, { name, ends }: QueueEnds): C
 function mayHaveLater(parts: AlignmentParts, queue: ConsumeQueue, at: number): boolean {
   const { dispatch } = parts;
   const { maxOffset, minOffset, nextOffset } = queue;
-  // Ask the ring, because the queue's offsets do not show pending messages if it restarts among them.
+  // Ask the pending ring, because a queue that restarts among pending messages does not count them.
   if (dispatch.pending.hasAfter(queue.reference, at)) return true;
   if (nextOffset > maxOffset) return dispatch.end > at;
   if (minOffset === maxOffset) return false;
@@ -90,7 +90,7 @@ function isUndecided(
 ): boolean {
   const { maxOffset, minOffset, nextOffset, topic } = queue;
   if (nextOffset > maxOffset || minOffset === maxOffset) return false;
-  // A later message would have a freshly written entry, except in a damaged queue of batches.
+  // Recovery has just rewritten the entry of any later message, except in a damaged batch queue.
   if (at >= (recovered.skipped.at(-1)?.end ?? recovered.start) && !topic.hasBatches) return false;
   // If the last intact entry is after `at`, the damaged entry does not matter.
   const isLater = queue.logOffsetOf(maxOffset - 1) < 0 && queue.lastRecord > at;

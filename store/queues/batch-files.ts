@@ -72,7 +72,6 @@ export class BatchFiles {
     this.#end++;
   }
 
-  /** Adds one more message to the newest unit. */
   grow(): void {
     this.#newest.grow();
   }
@@ -118,7 +117,6 @@ export class BatchFiles {
     }
   }
 
-  /** Drops the units from `end` on. */
   cutTo(end: number): void {
     this.writeOut();
     const position = end * UNIT_BYTES;
@@ -132,7 +130,7 @@ export class BatchFiles {
     this.#setEnd(end);
   }
 
-  /** Drops all units, so that nothing uses the files, which are removed with their topic's folder. */
+  /** Drops all units in memory. The files stay, and are removed later with their topic's folder. */
   forget(): void {
     this.#setEnd(0);
   }
@@ -179,8 +177,8 @@ export class BatchFiles {
   }
 
   /**
-   * Whether this unit exists and continues the previous unit. A power failure can zero the log offset
-   * of a unit together with the whole previous unit.
+   * Whether unit `number` exists and continues the previous unit. A power failure can zero the log
+   * offset of a unit together with the whole previous unit.
    */
   #isValid(number: number, first: number, logEnd: number): boolean {
     const unit = new UnitView();

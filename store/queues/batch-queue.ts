@@ -78,7 +78,7 @@ export class BatchQueue extends ConsumeQueue {
     }
   }
 
-  /** Each entry covers all messages of a record from `offset` on. `run.messages` has their numbers. */
+  /** Each entry covers one record's messages from `offset` on. `run.messages` has their counts. */
   entries(offset: number, entriesMax: number, run: QueueEntries): void {
     run.count = 0;
     if (offset >= this.#max || offset < 0) return;
@@ -226,9 +226,7 @@ export class BatchQueue extends ConsumeQueue {
     return logOffset;
   }
 
-  /**
-   * Adds a unit that the repair found in the log. Returns how many messages are missing before it.
-   */
+  /** Adds a unit that the repair found in the log. Returns how many messages are missing before it. */
   restore(unit: Unit, logMin: number): number {
     // The topic was deleted and created again: the units found so far belong to the old topic.
     if (unit.first < this.#unitsEnd) this.#files.removeAll();

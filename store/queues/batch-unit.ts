@@ -52,7 +52,6 @@ export class UnitView {
     return this.view.getInt16(this.position + AT.messages);
   }
 
-  /** Queue offset after the last message. */
   get end(): number {
     return this.first + this.messages;
   }

@@ -16,11 +16,11 @@ export interface TopicCleanup {
   /** See the getters of `ConsumeQueue`. */
   servedFrom(queue: ConsumeQueue): number;
   wholeFrom(queue: ConsumeQueue): number;
-  /** Whether new messages can be read without reading a file, even to compute `servedFrom`. */
+  /** Whether `servedFrom` is known, so that new messages can be read without reading a file. */
   knowsStart?(queue: ConsumeQueue): boolean;
   /** Called before the queue begins again at offset 0. */
   onRestart(queue: ConsumeQueue): void;
-  /** For a topic with old messages in separate files: the offset from which the log serves the queue. */
+  /** For a topic with old messages in separate files: the offset from which the log is read instead. */
   keptEnd?(queue: ConsumeQueue): number;
   /** The first messages from `offset` on, if they are in the topic's separate files. */
   readKept?(queue: ConsumeQueue, offset: number, recordsMax?: number): Buffer[];
@@ -55,7 +55,6 @@ export interface TopicTier {
   forget(queue: ConsumeQueue): void;
 }
 
-/** What a queue knows about its topic. */
 export interface QueueTopic {
   readonly name: string;
   readonly nameBytes: Buffer;
@@ -168,9 +167,7 @@ export abstract class ConsumeQueue {
   /** Drops the entries from `end` on, because the log is being cut. */
   abstract cutTo(end: number): void;
 
-  /**
-   * Deletes all entries and files. The next message gets offset `next`, which is stored on disk.
-   */
+  /** Deletes all entries and files. The next message gets offset `next`, which is stored on disk. */
   abstract clear(next: number): void;
 
   /** Called when the owner deletes the files: frees the memory and accepts no more entries. */
@@ -182,9 +179,7 @@ export abstract class ConsumeQueue {
   /** Lowers `minOffset` to `offset`, whose message is in the log even if its entry looks expired. */
   abstract lowerMin(offset: number): void;
 
-  /**
-   * Removes the oldest files whose messages are all gone from the log; the last file always stays.
-   */
+  /** Removes the oldest files whose messages are all gone from the log; the last file always stays. */
   abstract removeExpired(logMin: number): void;
 
   /** Queue offset of the first message in the record of the message at `offset`. */
@@ -201,8 +196,8 @@ export abstract class ConsumeQueue {
   }
 
   /**
-   * Like `isGone`, but does not trust an entry of a delay level that looks expired, because those files
-   * have no checksums. A repair then decides: it finds the record, or writes a filler.
+   * Like `isGone`, but does not trust an entry of the delay topic that looks expired, because that
+   * topic's entries have no checksums. A repair then decides: it finds the record, or writes a filler.
    */
   isSurelyGone(offset: number, logMin: number): boolean {
     return this.isGone(offset, this.topic.isDelayTopic && !this.isInMemory(offset) ? 0 : logMin);

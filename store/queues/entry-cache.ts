@@ -11,7 +11,6 @@ import { ENTRY_BYTES, type QueueEntries } from './queue-entries.ts';
 export const PAGE_ENTRIES = 800;
 const PAGES_MAX = 64;
 
-/** The files of one queue. */
 interface PagedFiles {
   readonly number: number;
   readonly entriesPerFile: number;
@@ -36,7 +35,6 @@ class EntryPage {
 }
 
 export class EntryCache {
-  /** Indexed by `slotOf`. */
   readonly #pages: (EntryPage | undefined)[] = [];
   #reads = 0;
   #readsAtTrim = 0;
@@ -63,7 +61,6 @@ export class EntryCache {
     for (const page of this.#pages) if (page?.files === files) page.files = undefined;
   }
 
-  /** Frees memory that was not used since the last call. */
   trim(): void {
     if (this.#reads === this.#readsAtTrim) this.#pages.length = 0;
     this.#readsAtTrim = this.#reads;

@@ -173,17 +173,17 @@ export class Extents {
     this.#set(topic.name, queueId, { first: firstEntry, end: maxOffset });
   }
 
-  /** Whether a log that begins at `start` has lost files that the retention did not remove. */
+  /** Whether a log that begins at `start` has lost files that retention did not remove. */
   lacksFirstFiles(start: number): boolean {
-    // An empty log begins where its master's log begins.
+    // Skip a log that was empty, because it begins wherever its master's log begins.
     return this.log !== undefined && this.log.end > this.log.start && start > this.log.start;
   }
 
-  /** Call it before the log's files up to `start` are removed. Durable on return. */
+  /** Call this before the log's files up to `start` are removed. The change is durable on return. */
   noteLogStart(start: number): void {
     if (this.log === undefined) return;
     this.#setHeader({ ...this.log, start });
-    // The other fields in memory may belong to a checkpoint that is not on disk yet.
+    // Change only this field on disk: the header in memory may belong to an unfinished checkpoint.
     const header = Buffer.alloc(HEADER_BYTES);
     const file = this.#files.open(this.#path, 'create');
     if (file.read(header, 0) < HEADER_BYTES || !isHeader(header)) return;
@@ -259,7 +259,6 @@ export class Extents {
     if (this.find(topic.name, queueId)) this.#set(topic.name, queueId, { first: 0, end: 0 });
   }
 
-  /** Writes only this range at once; other changes wait for `write`. */
   #writePart(at: number, end: number): void {
     this.#files.open(this.#path, 'create').write(this.#bytes.subarray(at, end), at);
   }
@@ -285,7 +284,6 @@ export class Extents {
     return at;
   }
 
-  /** Makes room for a new record at the end; returns its position. */
   #extend(bytes: number): number {
     const at = this.#size;
     this.#size = at + bytes;

@@ -66,7 +66,7 @@ export class PendingRing {
     return this.room - 2 * this.#reserve;
   }
 
-  /** Whether the ring is so full that its oldest message was surely confirmed. Only in recovery. */
+  /** Whether the ring is so full that its oldest message was surely confirmed. For use in recovery. */
   get hasConfirmed(): boolean {
     return this.room <= this.#reserve;
   }
@@ -92,14 +92,12 @@ export class PendingRing {
     }
   }
 
-  /** Sets the other fields of the newest message. */
   describe(tagsCode: number, storeTimestamp: number): void {
     const place = (this.#tail - 1) & this.#mask;
     this.#tags[place] = tagsCode;
     this.#times[place] = storeTimestamp;
   }
 
-  /** Adds a key to the newest message. */
   pushKey(hash: number): void {
     if (this.#keyTail - this.#keyHead > this.#keyMask) this.#growKeys();
     this.#keys[this.#keyTail++ & this.#keyMask] = hash;
@@ -158,7 +156,6 @@ export class PendingRing {
     return false;
   }
 
-  /** Whether a message begins at this log offset. */
   hasStart(offset: number): boolean {
     for (let [low, high] = [this.#head, this.#tail]; low < high; ) {
       const middle = Math.floor((low + high) / 2);
@@ -171,7 +168,6 @@ export class PendingRing {
     return false;
   }
 
-  /** Log offset of the newest message; undefined if there is none. */
   get newestStart(): number | undefined {
     const place = (this.#tail - 1) & this.#mask;
     return this.length === 0
@@ -217,9 +213,7 @@ export class PendingRing {
     this.#head++;
   }
 
-  /**
-   * Drops the newest message if it ends after `offset` and returns its queue; otherwise undefined.
-   */
+  /** If the newest message ends after `offset`, drops it and returns its queue; otherwise undefined. */
   popAfter(offset: number): number | undefined {
     if (this.#head === this.#tail) return undefined;
     const place = (this.#tail - 1) & this.#mask;

@@ -74,7 +74,7 @@ export class QueueFiles {
   /** The ranges that `restore` looks at. */
   listRanges(): FileRange[] {
     const segments = this.#segments;
-    // Start at byte 1, because a range at position 0 would count as the file's first block.
+    // Start at byte 1, because `ColdFiles` would take a range at position 0 for the file's first block.
     const files = segments.starts.map((start) => segments.rangeAt(start + 1, 1));
     return [folderRange(segments.folder), ...files];
   }
@@ -86,7 +86,6 @@ export class QueueFiles {
     return this.#segments.rangeAt(first * ENTRY_BYTES, entries * ENTRY_BYTES);
   }
 
-  /** Whether a file exists for the entry at `offset`. */
   has(offset: number): boolean {
     return this.#segments.has(offset * ENTRY_BYTES);
   }
@@ -114,7 +113,6 @@ export class QueueFiles {
     this.#noteAllWritten();
   }
 
-  /** Reads the entry at `offset`, if it exists. */
   readOne(offset: number, run: QueueEntries): void {
     const { scratch, scratchView } = this.#memory;
     run.view = scratchView;

@@ -83,12 +83,10 @@ export class QueueMemory {
     return this.#extraBytes > EXTRA_BYTES_MAX;
   }
 
-  /** Returns a new number for each queue that uses this memory. */
   nextNumber(): number {
     return this.#queues++;
   }
 
-  /** Returns a ring of the smallest size. */
   take(): Ring {
     if (this.#smallRings.length === 0) this.#makeSmallRings();
     return this.#smallRings.pop() as Ring;
@@ -125,7 +123,6 @@ export class QueueMemory {
     this.unsynced.add(path);
   }
 
-  /** Called when a queue could not be written. */
   fail(error: DiskError): void {
     this.#onFailure(error);
   }

@@ -25,7 +25,6 @@ export class QueueTable {
     this.#pending = pending;
   }
 
-  /** Adds a queue, created by `make` with its new number. */
   add(make: (reference: number) => ConsumeQueue): ConsumeQueue {
     const [oldest] = this.#released;
     const isFree = oldest !== undefined && oldest.atCount <= this.#pending.takenCount;

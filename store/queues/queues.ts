@@ -54,7 +54,7 @@ export class Queues implements Unchecked {
   readonly #names: Set<string>;
   readonly #batchFolder: string;
   readonly #batchTopics: Set<string>;
-  /** For each topic with batches, the evidence that it should have simple queues. */
+  /** For each batch topic, the one sign so far that it should have simple queues. See `doubtBatches`. */
   readonly #doubts = new Map<string, Doubt>();
   /** The paths of the topics' folders. Kept in memory, because each checkpoint needs their number. */
   readonly #topicFolders = new Set<string>();
@@ -100,7 +100,6 @@ export class Queues implements Unchecked {
     return this.#names;
   }
 
-  /** Number of topics with a folder. */
   countFolders(): number {
     return this.#topicFolders.size;
   }
@@ -291,7 +290,6 @@ export class Queues implements Unchecked {
     return ranges;
   }
 
-  /** The folders of all topics. */
   #folders(): string[] {
     return Array.from(this.#topicFolders, (path) => path.slice(path.lastIndexOf('/') + 1));
   }
@@ -329,7 +327,7 @@ export class Queues implements Unchecked {
     });
   };
 
-  /** Ends a `ColdFiles` attempt unless the listing of the topic's folder (or `below` it) is loaded. */
+  /** Ends a `ColdFiles` attempt unless the listing of the topic's folder (plus `below`) is loaded. */
   #requireFolder(name: string, below = ''): void {
     const { cold } = this.#memory;
     const folder = this.#folderOf(name);

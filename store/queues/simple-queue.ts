@@ -26,7 +26,7 @@ const BUSY_MS = 1000;
  * get messages in turn would all be written at the same moment.
  */
 const STAGGER_ENTRIES = 24;
-/** A write is requested when this share of the ring is unwritten. The rest takes new entries. */
+/** A write is requested when this share of the ring is unwritten. The rest is room for new entries. */
 const WRITE_SHARE = 7 / 8;
 
 /** The owner of a queue that was opened without checking its files. */
@@ -248,7 +248,6 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     this.damagedEnd = Math.min(this.damagedEnd, end);
   }
 
-  /** Replaces damaged entries. */
   repair(entries: Buffer, offset: number): void {
     this.#interruptWrites();
     this.#memory.pages.forget(this.#files);
@@ -294,8 +293,8 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
       else high = middle;
     }
     this.#min = Math.min(low, this.#max);
-    // Report damage here, as the log scan never reaches an expired message's entry, and readers may
-    // not.
+    // Report a damaged first entry here: the patrol never checks the entry of an expired message, and
+    // readers may never reach it.
     const mayBeTooLow = logMin > 0 && low < this.#max && this.damagedFrom >= this.damagedEnd;
     if (mayBeTooLow && this.logOffsetOf(low) < logMin) this.#onDamage(this, low, low + 1);
   }
@@ -397,7 +396,6 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
     }
   }
 
-  /** The first entry in memory. */
   get #ringFirst(): number {
     return Math.max(this.#ringStart, this.#max - this.#ringEntries);
   }

@@ -18,7 +18,6 @@ export class StoredTopic implements QueueTopic {
   /** Java's hash of `name#`, the prefix of an index key. The full key's hash continues from it. */
   readonly keyHashSeed: number;
   readonly isDelayTopic: boolean;
-  /** Whether the topic holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
   readonly hasBatches: boolean;
   /** Whether the topic's messages also go to the light queues that they name. */
@@ -52,14 +51,11 @@ export class StoredTopic implements QueueTopic {
     this.#openQueue = openQueue;
   }
 
-  /**
-   * Returns a queue. It is opened at the first call and takes no disk space before it has messages.
-   */
+  /** Returns a queue. It is opened at the first call and takes no disk space before it has messages. */
   queue(queueId: number): ConsumeQueue {
     return this.#queues[queueId] ?? this.#open(queueId);
   }
 
-  /** Whether the queue was looked up since the store was opened. */
   isOpen(queueId: number): boolean {
     return this.#queues[queueId] !== undefined;
   }

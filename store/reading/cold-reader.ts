@@ -22,7 +22,9 @@ import { findTier } from './tiered-read.ts';
 
 /** A filter examines the messages in at most this many cold parts of the log for one answer. */
 const FILTERED_PARTS_MAX = 32;
-/** Messages further apart than this on average are loaded one by one, if they may still be cached. */
+/**
+ * Messages further apart than this on average are loaded one by one, unless the reader is far behind.
+ */
 const SPARSE_BYTES = 64 * 1024;
 /** A reader that has to wait gets up to this many messages with one load. */
 const MESSAGES_AHEAD = 128;
@@ -69,9 +71,9 @@ export class ColdReader {
   }
 
   /**
-   * For a reader that starts over after `done`, perhaps at another offset. If this returns false,
-   * `result` is filled, and `copy` needs no disk. Until `done` is called, `result` may be overwritten
-   * between turns.
+   * Reads, or starts a load. After `done` the caller starts over, perhaps at another offset. If this
+   * returns false, `result` is filled, and `copy` needs no disk. Until `done` is called, `result` may
+   * be overwritten between turns.
    */
   loadsOrReads(asked: QueueQuery, result: QueueRead, done: () => void): boolean {
     const query = Object.assign(new QueueQuery(), asked);
@@ -88,12 +90,14 @@ export class ColdReader {
     return result.status === 'OFFSET_FOUND_NULL' && this.#loadsTier(queue, offset, done);
   }
 
-  /** See `ColdFiles.openReader`. Call the next two methods inside the returned reader's reads. */
+  /** See `ColdFiles.openReader`. Its reads may call `requireMessages` and `requireRecords`. */
   openReader(done: () => void): LoadingReader {
     return this.#parts.cold.openReader(done);
   }
 
-  /** Ends the attempt unless the next messages from `offset` on are loaded. Returns their number. */
+  /**
+   * Ends the `ColdFiles` attempt unless the messages from `offset` on are loaded. Returns their count.
+   */
   requireMessages(queue: ConsumeQueue, offset: number, count = MESSAGES_AHEAD): number {
     const listed = this.#listNext(queue, offset, count);
     this.#requireSpans(this.#examined);
@@ -273,7 +277,7 @@ export class ColdReader {
       if (run.count === 0) break;
       for (let index = 0; index < run.count; index++) {
         const start = run.logOffset(index);
-        // A damaged entry may have any size.
+        // Stop at a damaged entry, because its size may be anything.
         if (!run.isMessage(index) || start + run.size(index) > coldEnd) return end;
         if (start >= partEnd && ++parts > FILTERED_PARTS_MAX) return next + index;
         partEnd = start - (start % PART_BYTES) + PART_BYTES;

@@ -38,7 +38,7 @@ export class FirstStoreTime {
     return logOffset <= log.minOffset ? timeMs : undefined;
   }
 
-  /** Returns the exact time. The first call after a log file was removed blocks. */
+  /** Returns the exact time. After a log file was removed, the first call blocks. */
   findExact(): number | undefined {
     const { coldLog, log } = this.#parts;
     const isSame = this.#found.logOffset === log.minOffset && log.minOffset < log.writtenEnd;

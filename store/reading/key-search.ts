@@ -53,7 +53,6 @@ export class KeySearch {
     );
   }
 
-  /** The hash of the key `buffer[start, end)` in a topic. */
   hashOf({ keyHashSeed }: StoredTopic, buffer: Buffer, start: number, end: number): number {
     return keyHash(javaHashBytes(buffer, start, end, keyHashSeed));
   }

@@ -87,7 +87,6 @@ export class PropertyReader {
     return this.#read(this.#tail, 0, size - bodyEnd, this.#headView.getInt32(RECORD.magic));
   }
 
-  /** `buffer[bodyEnd, end)` is what follows the body. */
   #read(buffer: Buffer, bodyEnd: number, end: number, magic: number): PropertyLookup | undefined {
     const topicBytes =
       magic === MAGIC_V2 ? 2 + buffer.readUInt16BE(bodyEnd) : 1 + (buffer[bodyEnd] as number);

@@ -17,7 +17,7 @@ import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
 
 /** Spans are sent without a copy if their average length is at least this. */
 const LENT_BYTES_MIN = 16_384;
-/** Largest answer that is copied to the output. More would outgrow the buffer a connection keeps. */
+/** Size limit for copying an answer to the output. A connection keeps no larger buffer. */
 const COPIED_BYTES_MAX = 65_536;
 
 export type ReadStatus =
@@ -128,7 +128,6 @@ export class QueueRead {
   }
 }
 
-/** The part of the log that can be read. */
 export interface LogBounds {
   readonly min: number;
   readonly max: number;
@@ -142,7 +141,6 @@ export class QueueReader {
   #lastLogOffset = 0;
   /** Messages from this log offset on count as being in memory. */
   #memoryFrom = 0;
-  /** The limits of the answer. */
   readonly #inMemory = { messages: 0, bytes: 0 };
   readonly #onDisk = { messages: 0, bytes: 0 };
 

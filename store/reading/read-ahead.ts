@@ -16,7 +16,6 @@ const PARTS_AHEAD = 8;
 const RUNNING_MAX = 2;
 const KNOWN_MAX = 256;
 
-/** A consumer's request for some parts. */
 interface Reader {
   missing: number;
   /** Whether the consumer was told to wait, so that `done` must be called. */
@@ -122,7 +121,7 @@ export class ReadAhead {
       this.#end(part);
       this.#readOn();
     };
-    // Opening a file may wait for the disk too.
+    // Load a closed file through `ColdFiles`, because opening it may wait for the disk too.
     const isOpen = this.#files.isOpen(range.path);
     if (!isOpen && !this.#cold.loads([range], ended)) return false;
     if (isOpen) {

@@ -8,9 +8,9 @@
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { type LogPrefetcher, PARTS_BEHIND, partOf } from '../log/log-prefetcher.ts';
 
-/** A follower that pauses longer than this between two reads is not waited for. */
+/** The leading reader does not wait for a reader that pauses longer than this between two reads. */
 const PAUSE_MS_MAX = 2;
-/** The leader waits at most this long for each part, so it can still read 250 MiB of log a second. */
+/** The leading reader waits at most this long per part, so it can still read 250 MiB of log a second. */
 export const HOLD_MS_MAX = 8;
 /** Readers that are further behind than this many parts cannot catch up. */
 const DISTANCE_MAX = 32;

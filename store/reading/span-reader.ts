@@ -111,10 +111,7 @@ function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes, repair: RecordChe
   return true;
 }
 
-/**
- * Whether `view[from, end)`, read from the log at `logOffset`, contains messages selected by
- * `read`.
- */
+/** Whether `view[from, end)`, read from the log at `logOffset`, has messages selected by `read`. */
 // oxlint-disable-next-line eslint/max-params -- positions are passed on, not kept
 function areRecords(
   { queueId, firstOffset, nextOffset }: QueueRead,

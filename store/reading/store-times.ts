@@ -44,8 +44,8 @@ export class StoreTimes {
   }
 
   /**
-   * Like `whenLoaded`. If `read` asks for times that the tier does not know yet, this waits for them
-   * for a limited time, and runs `read` once more. So `read` must not change anything.
+   * Like `ColdFiles.whenLoaded`. If `read` asks for times that the tier does not know yet, this waits
+   * for them for a limited time, and runs `read` once more. So `read` must not change anything.
    */
   whenFound<T>(read: () => T): T | Promise<T> {
     const { cold } = this.#parts;
@@ -90,7 +90,7 @@ export class StoreTimes {
     return offset >= queue.minOffset ? storeTimeOf(queue.logOffsetOf(offset)) : undefined;
   }
 
-  /** Searches the disk. Returns the offset, or the search in the tier that will find it. */
+  /** Searches the disk. Returns the offset, or a function that continues the search in the tier. */
   #searchDisk(queue: ConsumeQueue, timeMs: number, boundary: Boundary) {
     const { log, storeTimeOf } = this.#parts;
     const tier = queue.topic.cleanup?.tier;

@@ -48,7 +48,8 @@ export function findTier(
   const tier = queue.topic.cleanup?.tier;
   if (tier === undefined) return undefined;
   if (offset >= queue.minOffset) {
-    // Check the entry, as the queue may not know that it expired. Read two, as one is not cached.
+    // Check the entry, as `minOffset` may be outdated. Read two entries, as single reads are not
+    // cached.
     queue.entries(offset, 2, entry);
     if (entry.count > 0 && entry.isGone(0, logMin)) {
       queue.correctMin(logMin);
@@ -129,7 +130,7 @@ function hasFilteredEnough({ accepts }: QueueQuery, bytes: number, limits: ReadL
 function isWanted(query: QueueQuery, reader: PropertyReader): boolean {
   if (query.matches === undefined && query.accepts === undefined) return true;
   properties.read(record.buffer, record.propertiesStart, record.propertiesEnd);
-  // See `isWantedBatch`.
+  // Tag filters do not apply to a batch without tags; see `isWantedBatch`.
   const isUntagged = isBatch(record.sysFlag) && properties.get(PROPERTY.TAGS) === undefined;
   return isWantedRecord(
     properties,

@@ -24,7 +24,6 @@ export function offsetByTime(
   boundary: Boundary,
   storeTimeOf: StoreTimeOf,
 ): QueueOffset {
-  // Search for the first message later than `timeMs`; for LOWER, also one at that time.
   const isBefore = storedBefore(queue, boundary === 'LOWER' ? timeMs : timeMs + 1, storeTimeOf);
   const { maxOffset, servedFrom } = queue;
   const first = searchQueue(servedFrom, maxOffset, isBefore);

@@ -52,7 +52,7 @@ export class TopicRetentions {
       return;
     }
     this.#topics.delete(topic);
-    // A replica may have copied the topic's compacted files before it learns of the setting.
+    // Keep a compaction `cleanup`: a replica may copy compacted files before it learns of the setting.
     if (topic.cleanup instanceof TopicRetention) topic.cleanup = undefined;
   }
 

@@ -32,7 +32,7 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
   const record = scan.find(offset);
   const size = record === undefined ? findSealEnd(bytes, offset) : record.end - offset;
   if (size === undefined || record?.isChanged === false) return undefined;
-  // Zeros prove nothing in a body with a correct checksum, or at the start of a size or magic number.
+  // Skip zeros that prove nothing: in a body with a correct checksum, or at the start of a number.
   const from =
     record === undefined
       ? countLeadingZeros(bytes, size)
@@ -42,7 +42,8 @@ export function findDamageEnd(segments: Segments, offset: number): number | unde
 
 /**
  * Whether the write of the invalid record at `offset` got as far as its seal or a later record. If the
- * process died, only the beginning was written. If the write failed, it was marked with zeros.
+ * process died, only the beginning was written. If the write failed, the record's start was overwritten
+ * with zeros.
  */
 export function hasWrittenRecord(segments: Segments, offset: number): boolean {
   if (isZeros(segments.salvage(offset, BLANK_BYTES))) return false;

@@ -63,7 +63,7 @@ export interface Recovered {
   readonly hasLeftovers: boolean;
   /** Whether the log was cut at a damaged record. The cut records may have been acknowledged. */
   readonly isCutAtDamage: boolean;
-  /** Whether recovery has cut records whose state only a power failure or damage can explain. */
+  /** Whether recovery has cut off records that only a power failure or damage can have made invalid. */
   readonly hasCutRecords: boolean;
   /** The damaged parts before `registeredEnd`. */
   readonly skipped: readonly LogRange[];
@@ -96,7 +96,7 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     confirmOffset,
     isEndKnown: mode === 'afterStop' && parts.checkpoint.point !== undefined,
     termBefore: start === undefined ? 0 : termBefore,
-    // Version 0.1 stops normally even after a full disk has cut a write short.
+    // Check after a normal stop too: version 0.1 stops normally even if a full disk cut a write short.
     mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
   };
   const recovered = scanLog(parts, start, scan);
@@ -266,7 +266,7 @@ function loadIndex(parts: RecoveryParts, point: DurablePoint, mode: StartMode): 
   if (point.index !== undefined || isGrowing) gap.end = point.logOffset;
 }
 
-/** The index was empty at the checkpoint. Its files may come from a build that has ended since. */
+/** Clears an index that was empty at the checkpoint. Its files may be from a build that ended later. */
 function clearUnmarkedIndex(parts: RecoveryParts, index: MessageIndex, point: DurablePoint): void {
   const { gap, segments } = parts;
   if (index.hasFilesOnDisk && point.logOffset > segments.start) gap.end ??= point.logOffset;
@@ -298,7 +298,7 @@ function lastInQueues(queues: Queues): number {
   return last;
 }
 
-/** Where to scan from after a crash: the newest file whose first message must be durable by age. */
+/** Where to scan from after a crash: the newest file whose first message is old enough to be durable. */
 function startByTime({ checkpoint, segments }: RecoveryParts): number {
   const scan = new LogScan(segments);
   for (const start of segments.starts.toReversed()) {
@@ -376,7 +376,7 @@ function skipDamage(parts: RecoveryParts, scan: Scan, at: number, error?: DiskEr
   if (scan.isEndKnown) return undefined;
   if (error === undefined) return findDamageEnd(segments, at);
   const next = new LogScan(segments).findNext(at + 1, segments.end);
-  // Fail, as nothing shows where the log ends, and these may be the only copies of its last messages.
+  // Fail: the log's end is unknown, and the unreadable bytes may be the only copy of its last messages.
   if (next === undefined && !startsAsReplica) throw error;
   return next;
 }

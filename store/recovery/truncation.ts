@@ -121,7 +121,7 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
       const topic = buffer.toString('utf8', topicStart, topicEnd);
       const ofTopic = ends.get(topic) ?? new Map<number, number>();
       ends.set(topic, ofTopic);
-      // A topic that was deleted and created again starts at 0 again.
+      // Take the lowest offset, because a topic that was deleted and created again restarts at 0.
       ofTopic.set(queueId, Math.min(queueOffset, ofTopic.get(queueId) ?? queueOffset));
     },
     {

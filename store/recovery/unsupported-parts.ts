@@ -151,7 +151,7 @@ function readEnd(disk: Disk, path: string): Buffer {
 function findTier(disk: Disk, places: LogPlaces): string | undefined {
   const path = `${places.folder}/config/tieredStoreMetadata.json`;
   if (!disk.exists(path)) return undefined;
-  // If the log is not found, as may happen without its options, any Gantry catalog is enough.
+  // If the log is not found, for example because its options are missing, any Gantry catalog is enough.
   if (readTieredEnd(disk, places.folder) >= (findLogStart(disk, places) ?? 1)) return undefined;
   return /"commitLogFileSegmentTable"\s*:\s*\{\s*"/.test(readText(disk, path)) ? path : undefined;
 }

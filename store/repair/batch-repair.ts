@@ -57,7 +57,6 @@ export class BatchRepair {
     return isIts || queue.isGone(offset, this.#parts.log.minOffset);
   }
 
-  /** Starts the repair of the entries from `first` on. */
   request(queue: BatchQueue, first: number): void {
     const key = keyOf(queue.topic.name, queue.queueId);
     const known = this.#repaired.get(key);

@@ -65,7 +65,6 @@ export class DamagedRange {
     this.#count = 0;
   }
 
-  /** Adds filler entries, which stand for no message, up to `end`. */
   #fill(end: number, logOffset: number): void {
     // If no older message exists, these messages have expired, unless the log still has its first file.
     const { hasBefore, logStart } = this.bounds;

@@ -82,7 +82,6 @@ export class EntryCheck {
     this.#room--;
   }
 
-  /** Makes the records that were collected so far due for comparison. */
   makeDue(): void {
     this.#room = 0;
   }

@@ -20,7 +20,7 @@ import { RecordKeys } from './record-keys.ts';
 
 /** Bytes of the log per slice: few enough not to delay messages noticeably. */
 const SLICE_BYTES = 512 * 1024;
-/** A pause is this many times as long as the work before it. */
+/** The pause after a slice is this many times as long as the slice took. */
 const PAUSE_RATIO = 3;
 const RETRY_DELAY_MS = 1000;
 const PROGRESS_INTERVAL_MS = 30_000;

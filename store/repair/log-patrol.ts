@@ -22,7 +22,9 @@ const MIB = 1024 * 1024;
 const BLOCK_BYTES = MIB / 2;
 /** Larger records are left to the repair, because their size field may be what is damaged. */
 const BLOCK_BYTES_MAX = 8 * MIB;
-/** A pause lasts as long as reading this many bytes, so that a small log is not read all the time. */
+/**
+ * Each pause lasts as long as scanning this many bytes, so that a small log is not read all the time.
+ */
 export const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
 export const PAUSE_MS_MAX = 24 * 3_600_000;
 const REPAIR_MS = 200;
@@ -75,7 +77,6 @@ export class LogPatrol {
     if (options.scanBytesPerSecond > 0) this.#pauseFor(PAUSE_BYTES.atStart);
   }
 
-  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     this.#position = Math.min(this.#position, offset);
     this.#end = Math.min(this.#end, offset);

@@ -102,7 +102,7 @@ export class LogRepair {
     return { from: at, end: this.#damage.findAfter(at, fileEnd)?.start ?? fileEnd };
   }
 
-  /** Repairs these bytes if needed, and returns true: read again later. False if intact or lost. */
+  /** Returns true if these bytes wait for a repair, and starts it. False if they are intact or lost. */
   request(offset: number, bytes = 1): boolean {
     const end = this.#clip(offset, bytes);
     const at = this.findSettledEnd(offset, end);
@@ -121,7 +121,7 @@ export class LogRepair {
     return false;
   }
 
-  /** The start of the first damage in [from, end) that may still be repaired; else a record's end. */
+  /** The start of the first repairable damage in [from, end); if there is none, the end of a record. */
   findSettledEnd(from: number, end: number): number {
     let at = from;
     while (at < end) {
@@ -139,12 +139,10 @@ export class LogRepair {
     );
   }
 
-  /** Notes that the records before `end` may be damaged. */
   suspect(end: number): void {
     this.#suspectEnd = Math.max(this.#suspectEnd, end);
   }
 
-  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     this.#cutAt = Math.min(this.#cutAt, offset);
     for (const [from, end] of this.#failures) if (end > offset) this.#failures.delete(from);
@@ -225,7 +223,7 @@ export class LogRepair {
   #clearBlanks(from: number, end: number): void {
     const { log, logger } = this.#parts;
     const { segments } = log;
-    // A scan reads a little more than the header.
+    // Go a little beyond `end`, because a scan reads more than the header.
     for (let at = from, next = at; at < end + RECORD_BYTES_MIN; at = next) {
       const page = at - ((at % segments.fileBytes) % PAGE_BYTES);
       next = page + segments.rangeAt(page, PAGE_BYTES).bytes;
@@ -306,7 +304,9 @@ export class LogRepair {
     return end;
   }
 
-  /** Replaces lost records with padding, unless an absent broker must have them. True if it did. */
+  /**
+   * Replaces lost records with padding, unless an absent broker must have them. Returns true if it did.
+   */
   #pad(from: number): boolean {
     const { clock, log, logger, options, truncationArchive } = this.#parts;
     const padding = !options.startsAsReplica && this.#isDamaged(from) && encodePadding(log, from);

@@ -31,7 +31,7 @@ export function encodePadding(
 ): Buffer | undefined {
   const scan = new LogScan(segments);
   const next = scan.findNext(from, writtenEnd);
-  // The padding needs the next record's store time. If there is none, a master soon writes one.
+  // The padding needs the next record's store time. If there is no next record, a master soon adds one.
   if (next === undefined || next === from || next - from > BYTES_MAX) return undefined;
   const damaged = Buffer.alloc(segments.rangeAt(from, next - from).bytes);
   const storeTimestamp = scan.find(next)?.storeTimestamp;

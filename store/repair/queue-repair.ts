@@ -184,9 +184,7 @@ export class QueueRepair {
     }
   }
 
-  /**
-   * Searches from the damage in both directions, in growing steps, for entries that match the log.
-   */
+  /** Searches from the damage in both directions, in growing steps, for entries that match the log. */
   #findBounds(queue: SimpleQueue): RepairBounds {
     const { firstEntry, maxOffset } = queue;
     let first = Math.max(queue.damagedFrom, firstEntry);

@@ -1,4 +1,4 @@
-/** Finds the keys of records in the log, for an index that is built later than its messages. */
+/** Finds the keys of records in the log, to add old messages to the index. */
 
 import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
 import { AssertionError } from '../../runtime/mod.ts';
@@ -25,7 +25,6 @@ export class RecordKeys {
     this.#requests = new DispatchRequests({ pending: this.#pending }, options);
   }
 
-  /** Calls `visit` with the hash of each key of the record. */
   each(record: ScannedRecord, visit: (hash: number, record: ScannedRecord) => void): void {
     const pending = this.#pending;
     this.#position.sysFlag = record.sysFlag;

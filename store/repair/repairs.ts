@@ -37,9 +37,7 @@ export class Repairs {
       : this.#simple.isIntact(queue as SimpleQueue, offset);
   }
 
-  /**
-   * Repairs entries that the queue found missing when it was opened, unless it was rebuilt since.
-   */
+  /** Repairs entries that the queue found missing when it was opened, unless it was rebuilt since. */
   complete(queue: ConsumeQueue, first: number, end: number): void {
     if (!(queue instanceof BatchQueue)) this.request(queue, first, end);
     else if (queue.isBehind) this.request(queue, queue.damagedFrom);
@@ -57,7 +55,6 @@ export class Repairs {
     this.#batches.restart();
   }
 
-  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     for (const part of [this.log, this.patrol, this.skipped]) part.forgetFrom(offset);
   }

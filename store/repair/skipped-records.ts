@@ -15,7 +15,7 @@ import type { Queues } from '../queues/queues.ts';
 import { type LogRepair, REPAIR_MS_MAX } from './log-repair.ts';
 
 const CHECK_MS = 20;
-/** If no repair has come after this time, the readable fields of a damaged record are trusted. */
+/** If no repair has succeeded after this time, the readable fields of a damaged record are trusted. */
 const HOLD_MS = 2000;
 const RECORD_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -62,7 +62,6 @@ export class SkippedRecords {
     return this.#ranges.length > 0 && this.#parts.log.segments.hasCopies;
   }
 
-  /** Call it when the log is cut at `offset`. */
   forgetFrom(offset: number): void {
     this.#ranges = this.#ranges
       .filter(({ from }) => from < offset)

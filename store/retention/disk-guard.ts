@@ -14,7 +14,7 @@ import type { StoreFolders } from '../files/store-files.ts';
 
 /** Above this used share of the disk, the reserve is used up too. */
 const RESERVE_END_RATIO = 0.98;
-/** The room for tenants ends this far below a level. The log has more margin, for their minimums. */
+/** How far below a level the room for tenants ends. The log leaves more, for the tenants' minimums. */
 const MARGIN = { usual: 0.03, logToRefusals: 0.08 };
 
 /** The levels, as used shares of the disk between 0 and 1. */
@@ -116,7 +116,7 @@ export class DiskGuard {
     const { cleanForciblyRatio, refuseRatio } = this.levels;
     const level = Math.min(cleanForciblyRatio - MARGIN.usual, refuseRatio - MARGIN.logToRefusals);
     const rooms = (this.#spread?.writable ?? [log]).map((folder) => this.#roomOf(folder, level));
-    // Count folders with equal sizes and free space once, because they may be on the same disk.
+    // Count folders with equal size and free space only once, because they may be on the same disk.
     const disks = [
       ...new Map(rooms.map((one) => [`${one.totalBytes} ${one.freeBytes}`, one])).values(),
     ];
@@ -174,7 +174,6 @@ export class DiskGuard {
     return isBlocked ? disk : undefined;
   }
 
-  /** Measures a folder's disk. If the folder does not exist yet, measures its parent's disk. */
   #measure(folder: string): StoreDisk {
     let there = folder;
     while (there !== '' && !this.#disk.exists(there)) {

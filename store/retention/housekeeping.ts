@@ -8,7 +8,6 @@ import { requireDiskError } from '../files/store-error.ts';
 import type { QueueMemory } from '../queues/queue-memory.ts';
 import { Retention, type RetentionOptions, type RetentionParts } from './retention.ts';
 
-/** Time between two checks of a full disk. */
 const PROBE_INTERVAL_MS = 1000;
 
 export interface HousekeepingParts extends Omit<RetentionParts, 'clock' | 'logger' | 'keepFrom'> {
@@ -40,7 +39,6 @@ export class Housekeeping {
     });
   }
 
-  /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
   clean(isRequested = false): void {
     this.#parts.log.trim();
     this.#parts.memory.pages.trim();
@@ -52,7 +50,6 @@ export class Housekeeping {
     }
   }
 
-  /** Call it when a write has failed. Messages are refused until a check finds space. */
   onFailure(error: DiskError): void {
     const { guard } = this.#parts;
     guard.onFailure(error);

@@ -55,9 +55,9 @@ export interface RetentionOptions {
 
 /** A part of the broker that needs messages to be kept beyond the retention time. */
 export interface RetentionHold {
-  /** The name of the hold in the log, such as "delayed messages". */
+  /** The name that log messages show for this hold, such as "delayed messages". */
   readonly name: string;
-  /** The log offset of the oldest message that it needs; infinite if there is none. */
+  /** The log offset of the oldest message that the hold needs; infinite if there is none. */
   readonly neededFrom: () => number;
   /** Whether the hold is a longer retention time. Only `mayCleanForcibly` overrides it. */
   readonly delaysExpiry?: boolean;
@@ -65,7 +65,7 @@ export interface RetentionHold {
   readonly isFirm?: boolean;
   /** Whether the hold ends by itself, once its messages have been delivered or written again. */
   readonly endsByItself?: boolean | undefined;
-  /** Whether a client can keep the hold for ever. Files that only it keeps count as free room. */
+  /** Whether a client can keep the hold for ever. Files that only this hold keeps count as free room. */
   readonly isOpenEnded?: boolean | undefined;
 }
 
@@ -141,7 +141,6 @@ export class Retention {
     this.#parts.guard.lendsToCopies = isOn;
   }
 
-  /** Keeps expired messages that `user` needs, as long as the disk has space. */
   addUser(user: RetentionHold): void {
     this.#users.push(user);
   }
@@ -186,7 +185,6 @@ export class Retention {
     };
   }
 
-  /** Stops the running pass over the queues. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -233,7 +231,8 @@ export class Retention {
     const expiredEnd = this.#findExpiredEnd();
     if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
     if (isForcible) this.#notForced.raise({ ratio: guard.ratio });
-    // Remove held expired files only once sends are refused: their holders may have to write first.
+    // Remove expired files under a hold only once sends are refused: the holder may have to write
+    // first.
     return guard.ratio >= guard.levels.refuseRatio ? this.#findEnd(isOver) : 0;
   }
 
@@ -266,7 +265,7 @@ export class Retention {
     }
   }
 
-  /** The end of the oldest files that may be removed. `mayGo` is asked with the end of each file. */
+  /** The end of the oldest files that may be removed. `mayGo` is called with the end of each file. */
   #findEnd(mayGo: (next: number) => boolean): number {
     const { guard, keepFrom, log, lostFiles } = this.#parts;
     // Ask the firm holds first, because they may change `guard.takesCopies`.
@@ -296,7 +295,7 @@ export class Retention {
     return this.#parts.expiry.cutoffMs(this.options.reservedHours * HOUR_MS);
   }
 
-  /** Whether the file that ends at `next` is still needed. If so, logs that once. */
+  /** Whether a hold keeps the file that ends at `next`; never if `isRoom` is false. Logs the hold. */
   #isKept(next: number, isRoom: boolean): boolean {
     const { logger } = this.#parts;
     const user = this.#users.find(({ neededFrom }) => neededFrom() < next);

@@ -35,8 +35,7 @@ export function needsNotice(group: BrokerGroup, broker: Heartbeat): boolean {
 
 /** Whether a broker lacks records that a dead broker confirmed. Only a person may accept that loss. */
 export function isKnownBehind({ confirmedByDead = 0, group }: Brokers, { maxOffset }: Heartbeat) {
-  // Tolerate one missing byte, because a store without its tables reports a log that is one byte
-  // shorter.
+  // Allow one missing byte: a store without its tables reports a log that is one byte shorter.
   return laggingMaxOf(group) > 0 && !mayConfirm(group) && maxOffset + 1 < confirmedByDead;
 }
 

@@ -48,8 +48,7 @@ const ofBrokers = {
     const broker = heartbeatOf(header);
     const election = elections.of(broker.brokerName);
     requireSameSite(election, broker);
-    // Reconnect if the broker process is new: after a power cut, the old connection looks open but
-    // loses notices.
+    // Reconnect to a new broker process: after a power cut, the old connection silently loses notices.
     if (election.live.find(broker) === undefined) client.disconnect(broker.address);
     elections.onHeartbeat(broker, connection);
     if (relay.isAsked(command) && !elections.hasJustWoken) {
@@ -248,9 +247,7 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
   },
 };
 
-/**
- * Refuses a broker of another site. It would move the controllers to that site's generation for ever.
- */
+/** Refuses a broker of another site, which would give the controllers its generation for ever. */
 function requireSameSite({ group, live }: MasterElection, asker: Partial<Heartbeat>): void {
   const { siteName } = asker;
   const isMember = ({ brokerId = 0, startId }: Partial<Heartbeat>): boolean =>

@@ -17,8 +17,7 @@ export function assemble(runtime: Runtime, config: ControllerConfig, own: Creden
   const sender = new PeerSender(clock, client);
   const groups = new BrokerGroups();
   const machine = {
-    // It is safe to continue after a bug here, because a command changes its group only in its last
-    // step.
+    // Continuing after a bug is safe, because a command changes its group only in its last step.
     apply: (data: Buffer) =>
       internalErrors.attempt('a command of the Raft log', () =>
         groups.apply(JSON.parse(data.toString()) as Command),

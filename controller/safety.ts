@@ -58,8 +58,7 @@ export function alterSyncStateSet(group: BrokerGroup, command: Command<'alter-sy
   if (!next.includes(masterId)) {
     return new Failure('AlterSyncStateSetFailed', `The master is missing from ${shown}`);
   }
-  // Keep the set epoch if the set is unchanged, because controllers of version 0.1 refuse such a
-  // command.
+  // Keep the set epoch if the set is unchanged, because version 0.1 refuses such a command.
   const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSame);
   const after = safetyAfterChange(group, next, requiredCopies);
   // Keep the old `laggingMax` while brokers are eligible: the master's value covers only its members.

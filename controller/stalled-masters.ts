@@ -10,9 +10,7 @@ import type { Heartbeat } from './live-brokers.ts';
 import { safetyOf } from './safety.ts';
 
 const WAIT_MS = 750;
-/**
- * Delay before replacing a master that lost its replicas. It is short: the master has already waited.
- */
+/** Delay before replacing a master that lost its replicas. Short, as the master has waited already. */
 const WAIT_AFTER_LOSS_MS = 250;
 const WAIT_MS_MAX = 30_000;
 const TRIED_MAX = 32;

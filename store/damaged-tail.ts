@@ -57,9 +57,7 @@ export class DamagedTail {
     this.#timer?.cancel();
   }
 
-  /**
-   * Registers the records up to the next damage. Returns whether to wait for the repair of that damage.
-   */
+  /** Registers the records up to the next damage. Returns whether to wait for a repair. */
   #advance(): boolean {
     const { appender, dispatch, log, repair, replay } = this.#parts;
     const add = (record: ScannedRecord): void => {

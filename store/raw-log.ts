@@ -99,7 +99,7 @@ export class RawLog {
     return this.#parts.repair.log.storeTimeOf(offset);
   }
 
-  /** Like `check`, for the next record that a replica needs. If it is lost, padding will replace it. */
+  /** Like `check`, for the next record that a replica needs. If it is lost, padding may replace it. */
   prepareCopy(offset: number): boolean {
     this.#parts.repair.log.neededAt = offset;
     return this.check(offset);

@@ -48,7 +48,6 @@ export interface CleanupRule {
 type OpenTier = (topic: string, keptMs: number | undefined) => TopicTier | undefined;
 
 export class StoredMessages {
-  /** Properties of stored messages, for filters. */
   readonly properties: PropertyReader;
   readonly keys: KeySearch;
   readonly tags: TagSearch;

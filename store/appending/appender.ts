@@ -75,9 +75,7 @@ export class Appender {
     this.#writer.headerBytes = ENTRY_HEADER_BYTES;
   }
 
-  /**
-   * Where the record at `offset` begins, including its DLedger header if it has one and is in memory.
-   */
+  /** The start of the record at `offset`, or of its DLedger header if it has one in memory. */
   startOf(offset: number): number {
     const memory = this.#headers && this.#log.findInMemory(offset, ENTRY_HEADER_BYTES);
     const isRecord = memory !== undefined && isRecordAt(memory.view, offset - memory.start, offset);
@@ -89,9 +87,7 @@ export class Appender {
     this.#turnMs = 0;
   }
 
-  /**
-   * Notes the store time of records copied from another broker. No later append gets an earlier time.
-   */
+  /** Notes the store time of records copied from another broker. Later appends get no earlier time. */
   noteTime(storeMs: number): void {
     this.#lastMs = Math.max(this.#lastMs, storeMs);
   }

@@ -51,9 +51,7 @@ export class RecordWriter {
   bodyBytesMax: number;
   /** Number of bytes left free before each record, for the header of a DLedger entry. */
   headerBytes = 0;
-  /**
-   * Size limit for a record including DLedger header and seal. Larger records get no seal. 0: no seals.
-   */
+  /** Records above this size, including DLedger header and seal, get no seal. 0 turns seals off. */
   sealedBytesMax = 0;
   size = 0;
   /** System flags of the last record, with the address bits. */

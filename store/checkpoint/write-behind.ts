@@ -92,10 +92,7 @@ export class WriteBehind {
   /** Rounds follow each other without a pause until a synced checkpoint has this log offset. */
   #wantedEnd = 0;
   #syncedEnd: number;
-  /**
-   * Number of checkpoint requests: in total, before the current round, and before the last finished
-   * one.
-   */
+  /** Checkpoint request counts: in total, before this round, and before the last finished round. */
   readonly #requests = { made: 0, begun: 0, served: 0 };
   /** Whether a round is waiting for a callback from the disk. */
   #isSyncing = false;

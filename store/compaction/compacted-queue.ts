@@ -105,10 +105,7 @@ export class CompactedQueue {
     return first < queue.maxOffset ? queue.logOffsetOf(first) : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Whether to compact: a third of the bytes are uncompacted, or uncompacted messages have left the
-   * log.
-   */
+  /** Whether a third of the bytes are uncompacted, or uncompacted messages have left the log. */
   get isDue(): boolean {
     const { cleanEnd, isDamaged } = this.state;
     if (isDamaged || cleanEnd >= this.#pairs.end) return false;
@@ -231,10 +228,7 @@ export class CompactedQueue {
     if (copiedEnd > this.queue.nextOffset) this.restartAt(copiedEnd);
   }
 
-  /**
-   * Sets the next offset of a queue with no message in the log. An `end` of 0 removes the queue's
-   * files.
-   */
+  /** Sets the next offset of a queue with no message in the log. If `end` is 0, removes its files. */
   restartAt(end: number): void {
     const { queue } = this;
     assert(this.#hasLeftLog, 'no message in the log of a queue that jumps');
@@ -303,9 +297,7 @@ export class CompactedQueue {
     return new KeptRecord().read(last).view.storeTimestamp === timeMs;
   }
 
-  /**
-   * Cuts the files so that the log's messages are copied again. Older messages they replaced are lost.
-   */
+  /** Cuts the files, to copy the log's messages again. The older messages they replaced are lost. */
   #copyAgain(reason: string): void {
     const logStart = this.#sureLogStart;
     if (logStart > 0) this.#noteLack(reason, {});

@@ -185,10 +185,7 @@ export class Compaction {
     for (const compacted of this.all) compacted.followCut();
   }
 
-  /**
-   * Log offset of the first message that is not copied yet. The log stays from here even on a full
-   * disk.
-   */
+  /** Log offset of the first uncopied message. The log is kept from here, even on a full disk. */
   get neededFrom(): number {
     return this.all.reduce((first, { neededFrom }) => Math.min(first, neededFrom), Infinity);
   }
@@ -229,10 +226,7 @@ export class Compaction {
     for (const { job } of this.all) job?.cancel();
   }
 
-  /**
-   * Copies the remaining messages after `stop`: RocketMQ reads only compacted files. Throws
-   * `DiskError`.
-   */
+  /** After `stop`, copies the rest, since RocketMQ reads only compacted files. Throws `DiskError`. */
   finish(): void {
     for (const compacted of this.all) runNow(this.#runtime.disk, compacted.copy());
   }

@@ -231,9 +231,7 @@ export class FilePairs {
     throw this.#damaged(`a unit of file ${pair.start}`);
   }
 
-  /**
-   * Reads the size and queue offset of the record at `position`; undefined if no record begins there.
-   */
+  /** The size and queue offset of the record at `position`; undefined if no record begins there. */
   #findHead({ recordsBytes, start }: Pair, position: number) {
     if (!(position >= start && position < start + recordsBytes)) return undefined;
     const bytes = this.#read(this.pathOf('records', start), position - start, RECORD_BYTES_MIN);

@@ -22,9 +22,7 @@ export interface PairSizes {
   readonly unitsBytes: number;
 }
 
-/**
- * Rounds as RocketMQ does: whole units, and a records file of at least 5 times the units file's size.
- */
+/** Rounds as RocketMQ does: to whole units, and a records file at least 5 times the units file. */
 export function pairSizesOf(wanted: PairSizes): PairSizes {
   const unitsBytes = wanted.unitsBytes - (wanted.unitsBytes % UNIT_BYTES);
   const times = Math.floor(wanted.recordsBytes / unitsBytes);

@@ -138,9 +138,7 @@ export class CompactedTransfer {
     throw new StoreError('Unreadable', reason);
   }
 
-  /**
-   * Replaces each queue that lacks old messages with the offered queue, if the offered queue has them.
-   */
+  /** Replaces each queue that lacks old messages with the offered queue, if the offer has them. */
   async complete({ queues: offered }: Offer, source: OfferSource): Promise<void> {
     const { compaction, queues } = this.#parts;
     for (const offer of offered) {

@@ -57,9 +57,7 @@ export class Dispatch {
     this.#onArrival = onArrival;
   }
 
-  /**
-   * Dispatches the messages that end at or before `confirmed`. Calls `onArrival` once per grown queue.
-   */
+  /** Dispatches the messages that end by `confirmed`. Calls `onArrival` once per queue that grew. */
   advance(confirmed: number): void {
     const { pending } = this;
     while (pending.firstEnd <= confirmed) {

@@ -99,8 +99,7 @@ export class Replay {
     const isLast = last !== undefined && !last.isRemoved && record.hasTopic(last.nameBytes);
     if (isLast && (last.hasBatches || !isBatch(sysFlag))) return last;
     const name = buffer.toString('utf8', topicStart, topicEnd);
-    // Detect batches from the record, because a replica gets a new topic's messages before its
-    // settings.
+    // Detect batches from the record: a replica gets a new topic's messages before its settings.
     if (isBatch(sysFlag)) queues.useBatches(name);
     this.#topic = queues.topic(name);
     return this.#topic;
@@ -159,9 +158,7 @@ export class Replay {
     }
   }
 
-  /**
-   * Restarts a queue that a RocketMQ slave kept after its topic was deleted. Its messages have expired.
-   */
+  /** Restarts a queue that a RocketMQ slave kept from a deleted topic. Its messages have expired. */
   #restartStale(queue: ConsumeQueue, queueOffset: number): void {
     const { extents, log, queues } = this.#parts;
     log.warn('A consume queue is ahead of the log: it is rebuilt from the log', {

@@ -322,10 +322,7 @@ export class IndexFile {
     return this.#loadedSlots?.isMarkWritten !== false;
   }
 
-  /**
-   * Closes a written file to new entries. The file then counts as full; no slot refers to unused
-   * entries.
-   */
+  /** Makes a written file count as full, so it gets no new entries. No slot refers to unused ones. */
   seal(): void {
     this.#next = this.#size.entries;
     this.#stagedFirst = this.#next;

@@ -391,9 +391,7 @@ export class MessageIndex {
     this.#buffered.drop(done);
   }
 
-  /**
-   * Adds keys in a `ColdFiles` attempt. Loads all their slots first, so the attempt cannot end midway.
-   */
+  /** Adds keys in a `ColdFiles` attempt. Loads their slots first, so the attempt cannot end midway. */
   #flushInAttempt(count: number): void {
     const [{ cold }, file] = [this.#deps, this.#files.at(-1)];
     if (count > 0 && file?.slots.isLoaded === false) {

@@ -22,7 +22,7 @@ const TICK_MS = 1000;
 const SLICE_DELAY_MS = 1;
 /** Number of pages saved in one slice, which is about a millisecond of work. */
 const SLICE_PAGES = 8;
-/** A table of a million queues is saved once a minute, or sooner if the log grows by the bytes below. */
+/** A million queues are saved once a minute, or after `LOG_BYTES_PER_QUEUE` of log per queue. */
 const PAUSE_MS_PER_QUEUE = 0.06;
 const LOG_BYTES_PER_QUEUE = 256;
 const LOG_BYTES_MIN = 256 * 1024 * 1024;

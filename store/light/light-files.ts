@@ -199,9 +199,7 @@ export class LightFiles {
     this.#checkpoint.start();
   }
 
-  /**
-   * Drops the changes from `logOffset` on. Call this before the log is cut. Repeat after a `DiskError`.
-   */
+  /** Call this before the log is cut. After a `DiskError`, the call can be repeated. */
   cutTo(logOffset: number): void {
     if (logOffset < this.state.end) {
       this.#checkpoint.cancelRound();
@@ -287,9 +285,7 @@ export class LightFiles {
     return isInLog || this.#isDamagedAt(last.logOffset);
   }
 
-  /**
-   * Whether the log is damaged at `logOffset`. The table is then kept: a replica may have the message.
-   */
+  /** Whether the log is damaged here. If so, the table is kept: a replica may have the message. */
   #isDamagedAt(logOffset: number): boolean {
     const { checkpoint, segments } = this.#parts;
     const validEnd = checkpoint.point?.logOffset ?? 0;

@@ -1,6 +1,4 @@
-/**
- * One light queue, as consumers see it. Do not keep it beyond the turn: its queue number may be reused.
- */
+/** One light queue, as consumers see it. Do not keep it beyond the turn: queue numbers are reused. */
 import type { LightEntry } from './light-entries.ts';
 import type { LightState } from './light-state.ts';
 import type { QueuePage } from './light-table.ts';

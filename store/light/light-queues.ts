@@ -79,10 +79,7 @@ export class LightQueues {
     this.files.start(...args);
   }
 
-  /**
-   * Fills the gaps. `isRepairing` starts the repair of a record, and returns true until the repair
-   * ends.
-   */
+  /** Fills the gaps. `isRepairing` starts a record's repair, and returns true until that has ended. */
   repairWith(isRepairing: (logOffset: number) => boolean): void {
     const { starts } = this.files.gaps;
     if (starts.size === 0) return;

@@ -189,8 +189,7 @@ export class LightState {
       const number = links[level] as number;
       const blockStart = end - 1 - ((end - 1) % (LINK_STEPS[level] as number));
       if (number < limits.entry || blockStart < limits.queueOffset) continue;
-      // Check the entry's offset: it is lower than `blockStart` if the log has lost the messages
-      // between.
+      // The entry's offset is below `blockStart` if the log has lost the messages in between.
       const entry = this.entry(number);
       if (entry.queueOffset >= limits.queueOffset) return entry;
     }

@@ -46,9 +46,7 @@ export class RocketmqFiles {
     return this.#disk.exists(this.#guard);
   }
 
-  /**
-   * The light queues that have a folder. Skips topics, which can have such names without `enableLmq`.
-   */
+  /** The light queues with a folder. Skips topics, which can have such names if `enableLmq` is off. */
   listQueues(): string[] {
     const names = foldersIn(this.#disk, `${this.#root}/consumequeue`).filter(isLightName);
     if (names.length === 0) return names;

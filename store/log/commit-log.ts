@@ -456,9 +456,7 @@ export class CommitLog {
     this.#nextFileFrom = this.segments.end - aheadBytes;
   }
 
-  /**
-   * Stops creating the next file, and adds the file to `segments`, so that a removal does not miss it.
-   */
+  /** Stops creating the next file, and adds the file to `segments`, or a removal would miss it. */
   #finishCreation(): void {
     if (this.#nextFile.stopCreation()) this.segments.add(this.segments.end);
   }

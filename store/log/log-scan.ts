@@ -54,9 +54,7 @@ export interface ScanOptions {
   readonly rewriteFrom?: number;
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
-  /**
-   * Finds where the log continues after invalid bytes beyond `validEnd`. If unset, read errors throw.
-   */
+  /** Finds the end of invalid bytes beyond `validEnd`. If this is unset, read errors are thrown. */
   readonly findDamageEnd?: (offset: number, error?: DiskError) => number | undefined;
   /** Reports damage. `error` is set for unreadable bytes. A log without copies throws it instead. */
   readonly onDamage?: (from: number, end: number, error?: DiskError) => void;
@@ -102,10 +100,7 @@ export class ScannedRecord {
     return this.logOffset + this.size;
   }
 
-  /**
-   * The end of the properties without the seal. Each seal differs, and would defeat `PropertyScan`'s
-   * cache.
-   */
+  /** The end of the properties without the seal, which would defeat the cache of `PropertyScan`. */
   get ownPropertiesEnd(): number {
     return this.isSealed ? this.propertiesEnd - SEAL_BYTES : this.propertiesEnd;
   }

@@ -76,9 +76,7 @@ export class QueueWriter {
     return this.requestedCount - this.backlog;
   }
 
-  /**
-   * Starts background writing. Until then `request` writes at once, as recovery blocks the event loop.
-   */
+  /** Starts background writing. Until then `request` writes at once: recovery blocks the event loop. */
   start(onFailure: (error: DiskError) => void): void {
     this.#onFailure = onFailure;
   }
@@ -165,9 +163,7 @@ export class QueueWriter {
     this.#cached.set(queue, this.#parts.clock.monotonicMs());
   }
 
-  /**
-   * Requests the queues again. Writes the first at once, as the batch may have created a file for it.
-   */
+  /** Requests the queues again. Writes the first at once: the batch may have created a file for it. */
   #repeat(queues: WrittenQueue[]): void {
     for (const queue of queues) queue.isRequested = true;
     this.#waiting = queues.concat(this.#waiting);

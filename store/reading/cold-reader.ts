@@ -22,9 +22,7 @@ import { findTier } from './tiered-read.ts';
 
 /** A filter examines the messages in at most this many cold parts of the log for one answer. */
 const FILTERED_PARTS_MAX = 32;
-/**
- * Messages further apart than this on average are loaded one by one, unless the reader is far behind.
- */
+/** Messages further apart than this on average are loaded singly, unless the reader is far behind. */
 const SPARSE_BYTES = 64 * 1024;
 /** A reader that has to wait gets up to this many messages with one load. */
 const MESSAGES_AHEAD = 128;
@@ -95,9 +93,7 @@ export class ColdReader {
     return this.#parts.cold.openReader(done);
   }
 
-  /**
-   * Ends the `ColdFiles` attempt unless the messages from `offset` on are loaded. Returns their count.
-   */
+  /** Ends the `ColdFiles` attempt unless the next messages are loaded. Returns their number. */
   requireMessages(queue: ConsumeQueue, offset: number, count = MESSAGES_AHEAD): number {
     const listed = this.#listNext(queue, offset, count);
     this.#requireSpans(this.#examined);

@@ -48,8 +48,7 @@ export function findTier(
   const tier = queue.topic.cleanup?.tier;
   if (tier === undefined) return undefined;
   if (offset >= queue.minOffset) {
-    // Check the entry, as `minOffset` may be outdated. Read two entries, as single reads are not
-    // cached.
+    // Check the entry, as `minOffset` may be outdated. Read two, as single reads are not cached.
     queue.entries(offset, 2, entry);
     if (entry.count > 0 && entry.isGone(0, logMin)) {
       queue.correctMin(logMin);

@@ -22,9 +22,7 @@ const MIB = 1024 * 1024;
 const BLOCK_BYTES = MIB / 2;
 /** Larger records are left to the repair, because their size field may be what is damaged. */
 const BLOCK_BYTES_MAX = 8 * MIB;
-/**
- * Each pause lasts as long as scanning this many bytes, so that a small log is not read all the time.
- */
+/** Pause lengths, as the time to scan this many bytes. They keep a small log from being read nonstop. */
 export const PAUSE_BYTES = { atStart: 256 * MIB, afterPass: 4096 * MIB, afterQueue: MIB / 128 };
 export const PAUSE_MS_MAX = 24 * 3_600_000;
 const REPAIR_MS = 200;

@@ -304,9 +304,7 @@ export class LogRepair {
     return end;
   }
 
-  /**
-   * Replaces lost records with padding, unless an absent broker must have them. Returns true if it did.
-   */
+  /** Replaces lost records with padding and returns true, unless an absent broker must have them. */
   #pad(from: number): boolean {
     const { clock, log, logger, options, truncationArchive } = this.#parts;
     const padding = !options.startsAsReplica && this.#isDamaged(from) && encodePadding(log, from);

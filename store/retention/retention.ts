@@ -231,8 +231,7 @@ export class Retention {
     const expiredEnd = this.#findExpiredEnd();
     if (expiredEnd > log.minOffset) return this.#findEnd((next) => next <= expiredEnd);
     if (isForcible) this.#notForced.raise({ ratio: guard.ratio });
-    // Remove expired files under a hold only once sends are refused: the holder may have to write
-    // first.
+    // Remove held expired files only once sends are refused: a holder may have to write first.
     return guard.ratio >= guard.levels.refuseRatio ? this.#findEnd(isOver) : 0;
   }
 

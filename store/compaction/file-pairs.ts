@@ -241,7 +241,6 @@ export class FilePairs {
     return { size, isBatch, offset: readLong(bytes, RECORD.queueOffset) };
   }
 
-  /** The index of the first of `count` units for which `isBefore` is false. */
   #search(pair: Pair, count: number, isBefore: (unit: UnitView) => boolean): number {
     let [low, high] = [0, count];
     while (low < high) {

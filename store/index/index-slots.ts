@@ -150,7 +150,6 @@ export class IndexSlots {
     this.#isHandedOver = true;
   }
 
-  /** Reads the page of a slot if necessary; returns its number. */
   #load(slot: number): number {
     const page = this.#pageOf(slot);
     if (this.#pages[page] === UNREAD) this.#read(page);

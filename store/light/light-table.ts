@@ -79,7 +79,6 @@ export class LightTable {
     return this.pageOf(queue);
   }
 
-  /** Returns the number of the new queue. */
   add(name: string): number {
     if (this.#copy !== undefined) this.#handOver(this.names.nextNumber >> PAGE_BITS);
     const queue = this.names.add(name);

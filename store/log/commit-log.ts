@@ -24,7 +24,6 @@ import { type LogOffset, logOffset } from './offsets.ts';
 import { Preallocation } from './preallocation.ts';
 import { ReadBuffers, type ZeroCopyBytes } from './zero-copy.ts';
 
-/** Create the next file once fewer than this many bytes remain in the current one. */
 const NEXT_FILE_AHEAD_BYTES = 64 * 1024 * 1024;
 
 /** A buffer that holds the log from offset `start` to `end`. */

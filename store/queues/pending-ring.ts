@@ -105,7 +105,6 @@ export class PendingRing {
     this.#keyCounts[place] = (this.#keyCounts[place] as number) + 1;
   }
 
-  /** Moves all messages of one queue to another. */
   redirect(from: number, to: number): void {
     for (let entry = this.#head; entry < this.#tail; entry++) {
       if (this.#queues[entry & this.#mask] === from) this.#queues[entry & this.#mask] = to;

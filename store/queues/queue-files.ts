@@ -45,7 +45,6 @@ export class QueueFiles {
     return this.#segments.count;
   }
 
-  /** The first offset in the first file. */
   get first(): number {
     return this.#segments.start / ENTRY_BYTES;
   }

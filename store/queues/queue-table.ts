@@ -35,7 +35,6 @@ export class QueueTable {
     return queue;
   }
 
-  /** Moves the pending messages of a removed queue to the queue that replaces it. */
   redirect(from: ConsumeQueue, to: ConsumeQueue): void {
     this.#pending.redirect(from.reference, to.reference);
   }

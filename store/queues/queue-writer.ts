@@ -67,7 +67,6 @@ export class QueueWriter {
     this.#parts = parts;
   }
 
-  /** The number of queues that wait or are being written. */
   get backlog(): number {
     return this.#waiting.length + (this.#batch?.queues.length ?? 0);
   }

@@ -37,7 +37,6 @@ export class ReadAhead {
   readonly #isAhead: () => boolean;
   /** The known parts by number, least recently requested first. */
   readonly #parts = new Map<number, Part>();
-  /** Parts whose read has not started. */
   readonly #next: Part[] = [];
   /** All reads share this buffer, because their result is not used. */
   #into = Buffer.alloc(0);
@@ -88,7 +87,6 @@ export class ReadAhead {
     for (let ahead = number + 1; ahead <= number + PARTS_AHEAD; ahead++) this.#use(ahead);
   }
 
-  /** Returns the part and schedules its read if it is not known yet. */
   #use(number: number): Part {
     let part = this.#parts.get(number);
     if (part === undefined) {

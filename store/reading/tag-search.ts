@@ -35,7 +35,6 @@ export interface TagHits {
   readonly isCut: boolean;
 }
 
-/** The progress of the search in one queue. */
 interface Walk {
   readonly queue: ConsumeQueue;
   /** The queue offsets that are left to read; undefined before the first step. */

@@ -36,7 +36,6 @@ export class BatchRepair {
   readonly #parts: BatchRepairParts;
   readonly #scan: LogScan;
   readonly #properties = new PropertyScan();
-  /** By topic and queue id. */
   readonly #repaired = new Map<string, Repaired>();
   #timer: Timer | undefined;
   #isStopped = false;

@@ -25,7 +25,6 @@ export class DamagedRange {
   /** Number of messages that are missing from the log. */
   lost = 0;
   found = 0;
-  /** The next queue offset to find. */
   #next: number;
   readonly #entries: Buffer = Buffer.alloc(ENTRIES_MAX * ENTRY_BYTES);
   readonly #view: DataView = viewOf(this.#entries);
@@ -50,7 +49,6 @@ export class DamagedRange {
     this.#put(logOffset, size, tagsCode);
   }
 
-  /** Called when the search of the log is complete. */
   finish(): void {
     this.#fill(this.bounds.end, this.bounds.logEnd);
     this.write();

@@ -52,7 +52,6 @@ export class EntryCheck {
   readonly #parts: EntryCheckParts;
   readonly #repair: EntryRepair;
   readonly #scan = new PropertyScan();
-  /** By queue id and topic. */
   readonly #collected = new Map<string, Collected>();
   /** How many more records are collected before the comparison. */
   #room = RECORDS_MAX;

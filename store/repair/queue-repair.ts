@@ -53,14 +53,12 @@ export class QueueRepair {
     this.#scan = new LogScan(parts.log.segments);
   }
 
-  /** Whether the entry matches the message in the log, or its message is gone. */
   isIntact(queue: SimpleQueue, offset: number): boolean {
     if (offset >= queue.damagedFrom && offset < queue.damagedEnd) return false;
     const isGone = queue.isSurelyGone(offset, this.#parts.log.minOffset);
     return isGone || this.#findRecord(queue, offset) !== undefined;
   }
 
-  /** Requests a repair of the entries from `first` to `end`, of which at least some are damaged. */
   request(queue: SimpleQueue, first: number, end = first + 1): void {
     if (first >= queue.damagedFrom && end <= queue.damagedEnd) return;
     this.#parts.logger.warn('A consume queue is damaged: it is rebuilt from the log', {

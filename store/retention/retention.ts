@@ -122,7 +122,6 @@ export class Retention {
     this.#corrected = parts.log.minOffset;
   }
 
-  /** Number of removals that the disk refused. */
   get failures(): number {
     return this.#failures;
   }

@@ -195,11 +195,13 @@ export class Reader implements AsyncDisposable, AsyncIterable<ReceivedMessage> {
       timeoutMs: PULL_TIMEOUT_MS,
       signal,
     });
-    for (const message of decodeMessages(reply.body, queue.brokerName)) {
+    const { offsetDelta = 0 } = reply.header;
+    for (const stored of decodeMessages(reply.body, queue.brokerName)) {
       if (signal.aborted) break;
+      const queueOffset = stored.queueOffset + offsetDelta;
+      const message = offsetDelta === 0 ? stored : { ...stored, queueOffset };
       // Skips earlier messages: a batch is returned whole, even if the offset is in its middle.
-      const isNext = message.queueOffset + (reply.header.offsetDelta ?? 0) >= offset;
-      if (!isNext || !wants(this.#subscription, message.tags)) continue;
+      if (queueOffset < offset || !wants(this.#subscription, message.tags)) continue;
       if (this.#options.onMessage !== undefined) this.#options.onMessage(message);
       else await abortable(this.#inbox.offer(message, signal), signal);
     }

@@ -1,7 +1,7 @@
 /**
- * One pull until its answer, which comes at once if possible, otherwise when messages arrive or the
- * time is up. The pull is answered exactly once, by the rules valid at that moment: each time it wakes,
- * its permission is checked again. It wakes at most once a turn, however many messages arrive.
+ * A pull from its arrival to its answer. It is answered exactly once: immediately if possible,
+ * otherwise when messages arrive or its time is up. Each time the pull wakes, its permission is checked
+ * again by the current rules. It wakes at most once a turn, however many messages arrive.
  */
 
 import { Failure, responseCodes } from '../../protocol/mod.ts';
@@ -30,7 +30,7 @@ const query = new QueueQuery();
 const read = new QueueRead();
 const ENTRIES_MAX = query.entriesMax;
 
-/** If more than this is waiting to be sent to a client, each of its pulls gets only one message. */
+/** If more bytes than this wait to be sent to a client, each of its pulls gets only one message. */
 const UNSENT_BYTES_MAX = 4_194_304;
 
 /** The memory of a waiting pull, without its `PullTerms`. */
@@ -42,7 +42,7 @@ const LACKING_MS = 100;
 const MASTER_ID = 0;
 const CROWDED = 'Cannot send this large message now: unsent answers fill the memory, pull again';
 
-/** Loads may repeat, because data can be evicted while the pull waits for its tenant's turn. */
+/** Maximum disk loads for a pull. Loaded data can be evicted while a tenant waits for its share. */
 const LOADS_MAX = 3;
 /** A tenant is charged for disk time as if the disk had this speed. */
 const COLD_BYTES_PER_MS = 150_000;
@@ -160,7 +160,7 @@ export class ActivePull extends HeldPull {
     terms.share = undefined;
   }
 
-  /** Holds the pull. The memory of shared `PullTerms` is counted only once. */
+  /** Returns false if there is no room. The memory of shared `PullTerms` is counted only once. */
   #hold(): boolean {
     const terms = this.#terms;
     const { heldMemory, polling } = this.#parts;
@@ -244,10 +244,7 @@ export class ActivePull extends HeldPull {
     });
   }
 
-  /**
-   * Checks the permission again and throws if the pull is no longer permitted. Returns true if its
-   * filter has changed.
-   */
+  /** Throws if the pull is no longer permitted. Returns true if the pull's filter has changed. */
   #renewPermit(): boolean {
     const { mode, subscription } = this.#permit;
     const { queueId, connection, offset } = this.#parameters;
@@ -266,9 +263,7 @@ export class ActivePull extends HeldPull {
     this.#accepts = this.#parameters.canary?.filter?.after(accepts) ?? accepts;
   }
 
-  /**
-   * Sends a refusal directly, because the dispatcher is done with this request. Nothing was sent yet.
-   */
+  /** Sends the refusal directly, because the dispatcher has finished with this request. */
   #refuse(error: unknown): void {
     const { connection, isBinary, opaque } = this.#parameters;
     const refusal = refusalOf(error) ?? connection.refusalFor('a waiting pull', error);
@@ -336,7 +331,8 @@ export class ActivePull extends HeldPull {
     const { canary, connection, offset, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     if (read.bytes > connection.answerBytesMax) {
-      // Send a short refusal instead. The client pulls again only once it has read its answers.
+      // Send a short refusal instead. The client pulls again only after it has read the earlier
+      // answers.
       this.#refuse(new Failure('FlowControl', CROWDED));
       return;
     }
@@ -407,7 +403,7 @@ export class ActivePull extends HeldPull {
         read.nextOffset > this.#parameters.offset,
       );
     }
-    // After an offset was corrected, keep the reader here, so the master sees where it continues.
+    // After an offset correction, keep the reader on the master, which must see where it continues.
     if (codeOf(this.#status, this.#offset) === responseCodes.PULL_OFFSET_MOVED) return undefined;
     if (read.nextOffset < this.#offset) return undefined;
     return zoneReads.findSlave(this.queue, group, nowMs, zone);
@@ -422,7 +418,7 @@ export class ActivePull extends HeldPull {
     return read.isFarBehind ? whichBrokerWhenConsumeSlowly : brokerId;
   }
 
-  /** Starts the repair of a queue that is damaged up to `end`. Until it is done, nothing is sent. */
+  /** Starts to repair the queue's damaged entries up to `end`. The pull gets no messages until then. */
   #waitForRepair(end: number): void {
     const queue = this.#permit.topic.stored.queue(this.#parameters.queueId);
     this.#parts.store.repair(queue, this.#offset, end);

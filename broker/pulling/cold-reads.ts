@@ -42,7 +42,7 @@ export class ColdReads {
     this.#config = config;
   }
 
-  /** What each group has read in this period, and what all groups have read together. */
+  /** How much old data each group has read in this period. */
   get readers(): ReadonlyMap<string, Readonly<Reader>> {
     return this.#readers;
   }
@@ -51,7 +51,6 @@ export class ColdReads {
     return this.#bytes;
   }
 
-  /** Whether the group must not read more old data in this period. */
   isOver(group: string): boolean {
     const { cgColdReadThreshold, coldDataFlowControlEnable, globalColdReadThreshold } =
       this.#config;

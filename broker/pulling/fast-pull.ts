@@ -27,9 +27,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     if (!lostOffsets.isWatching) offsets.commitUnlessReset(topic, group, queueId, offset);
     else lostOffsets.commit({ topic, group, queueId }, offset, connection);
   };
-  /**
-   * After a loss, decline a proxy's pulls: the checks need the client id, which only `pull.ts` reads.
-   */
+  /** After messages were lost, leaves a proxy's pulls to `pull.ts`, which reads the client id. */
   const findTerms = (scan: HeaderScan, buffer: Buffer): PullTerms | undefined => {
     const terms = knownTerms.find(scan, buffer, isLite);
     return lostOffsets.isWatching && knownTerms.namesClient ? undefined : terms;

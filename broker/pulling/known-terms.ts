@@ -57,9 +57,7 @@ export class KnownTerms {
   #count = 0;
   #bytes = 0;
 
-  /**
-   * Returns the known terms with these `fields`, or remembers and returns `made` if they are new.
-   */
+  /** Returns the known terms with these `fields`. If there are none, stores and returns `made`. */
   of(fields: WireFields, made: PullTerms): PullTerms {
     const encoded = STATING.map((name) => Buffer.from(fields[name] ?? ''));
     const texts = encoded.map((bytes) => bytes.toString('latin1'));

@@ -55,10 +55,7 @@ export function pullLogical(
   return NO_ANSWER;
 }
 
-/**
- * Commits only to this broker. For parts on other brokers, the consumer's separate commit requests
- * suffice.
- */
+/** Commits only offsets of parts on this broker. Separate commit requests cover the other parts. */
 function commit(
   { config, lostOffsets }: PullHandlerParts,
   { connection, header }: Request<Table, PullName>,

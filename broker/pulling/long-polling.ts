@@ -8,9 +8,8 @@ import { assert } from '../../runtime/mod.ts';
 import { HeldRequest, HeldRequests, type HoldingParts } from '../clients/held-requests.ts';
 import { type FilterKind, FilterTurns } from '../filters/filter-turns.ts';
 
-/** Deadlines are rounded up to this, so that many pulls share a timer and a turn. */
+/** Deadlines are rounded up to a multiple of this, so that many pulls share a timer and a turn. */
 const DEADLINE_STEP_MS = 100;
-/** This many pulls may wait for the end of one turn. */
 export const TURN_PULLS_MAX = 256;
 
 /** The consume queue that a pull waits for. The store owns it, but does not use `waiters`. */
@@ -33,7 +32,6 @@ export abstract class HeldPull extends HeldRequest {
   abstract get filter(): FilterKind;
   /** Called when the queue has new messages. Answers if one matches, otherwise returns false. */
   abstract attempt(): boolean;
-  /** Called when the pull has been removed from the waiters of its queue. */
   abstract onReleased(): void;
 }
 

@@ -28,8 +28,8 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
           connection,
           header: { offset },
         } = request;
-        // A replica gets any record: it compares logs this way, and would truncate what it is not
-        // shown.
+        // A replica may read any record. It compares logs this way, and truncates a record that it
+        // cannot get.
         const record = connection.isReplica
           ? store.rawLog.findRecord(offset)
           : (tiered ?? findMessage(store, offset));
@@ -57,14 +57,14 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
   };
 }
 
-/** A group's subscription to a topic, or a text if the group has no members. */
+/** A group's subscription to a topic, or RocketMQ's "not online" text if there is none. */
 function filterIn({ consumers }: LookupParts, group: string, topic: string) {
   const subscription = consumers.find(group)?.subscriptions.get(topic);
   if (subscription === undefined) return { filterData: `${group}@${topic} is not online!` };
   return { filterData: 'null', subscriptionData: subscriptionData(subscription) };
 }
 
-/** Throws a `Failure` if the server has no memory for such an answer now. */
+/** Joins the records. Throws a `Failure` if the server now lacks the memory for so large an answer. */
 export function bodyOf(records: readonly Buffer[], { answerBytesMax }: ServerConnection): Buffer {
   const bytes = records.reduce((sum, { length }) => sum + length, 0);
   if (bytes <= answerBytesMax) return Buffer.concat(records);

@@ -1,4 +1,4 @@
-/** Handles pulls whose subscription is missing: the broker asks the client, which then pulls again. */
+/** If a pull's subscription is missing, asks the client for it. The client then pulls again. */
 import { type brokerRequests, Failure, PULL_FLAG } from '../../protocol/mod.ts';
 import type { Handlers, Request } from '../../remoting/mod.ts';
 import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';

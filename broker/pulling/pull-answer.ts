@@ -16,12 +16,9 @@ import type { ReadStatus } from '../../store/mod.ts';
 
 export type PullStatus = ReadStatus | 'OFFSET_RESET';
 
-/**
- * Upper limit of the header's size, including the bytes that the last `Piece` may write after it.
- */
+/** Maximum size of the header, including the bytes that the last `Piece` may write after it. */
 export const PULL_HEADER_BYTES_MAX = 512;
 
-/** How the client sent the request. */
 export interface Asked {
   readonly opaque: number;
   readonly isBinary: boolean;

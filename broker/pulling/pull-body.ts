@@ -12,8 +12,8 @@ import { PULL_HEADER_BYTES_MAX } from './pull-answer.ts';
 export type PutHeader = (output: Buffer, at: number) => number;
 
 /**
- * Sends a header and the messages after it. Returns false and sends nothing if the log has other
- * data there. Throws `DiskError` if it cannot be read; then nothing was sent either.
+ * Sends a header and the messages. Returns false if the log does not contain the expected records.
+ * Throws `DiskError` if the log cannot be read. In both cases nothing is sent.
  */
 export function sendMessages(
   connection: ServerConnection,

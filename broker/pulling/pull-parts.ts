@@ -15,7 +15,6 @@ import type { LongPolling } from './long-polling.ts';
 import type { Asked, Outcome } from './pull-answer.ts';
 import type { ZoneReads } from './zone-reads.ts';
 
-/** Called for a pull that was answered with `code`; `wasHeld` if it waited for messages. */
 export type PullTimes = (
   code: number,
   isLite: boolean,
@@ -49,7 +48,6 @@ export interface PullParameters extends Asked {
   readonly startMs: number;
   /** 0 if the pull must not wait. */
   readonly deadlineMs: number;
-  /** Set if the group has a canary. */
   readonly canary?: CanaryPull;
   /** Changes the outcome, as for a logical queue of a static topic. */
   readonly translate?: (outcome: Outcome) => Outcome;

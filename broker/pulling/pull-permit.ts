@@ -50,9 +50,7 @@ export interface Terms {
   readonly group: string;
   readonly topic: string;
   readonly version: Int64;
-  /**
-   * The filter of the request; if undefined, the subscription from the group's heartbeats is used.
-   */
+  /** The request's filter. If undefined, the subscription from the group's heartbeats is used. */
   readonly filter: Filter | undefined;
   /** The zone of the client in lower case, if it may read from a slave there (`zone-reads.ts`). */
   readonly zone?: string | undefined;
@@ -78,9 +76,7 @@ const FAQ = '\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for furth
 /** The codes that tell a client which setting forbids its pull. */
 const FORBIDDEN_BY = { broker: 1, group: 2, topic: 3, broadcasting: 4, subscription: 5 } as const;
 
-/**
- * Throws a `Failure` if the pull is not permitted. `before` is the last permission.
- */
+/** Throws a `Failure` if the pull is not permitted. `before` is the result of the previous check. */
 export function permitPull(
   parts: PermitLookups,
   terms: Terms,

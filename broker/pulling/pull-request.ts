@@ -1,4 +1,4 @@
-/** Shared by all handlers of pulls. */
+/** Types and the deadline rule that all handlers of pulls share. */
 import { waitMsMaxOf } from '../../access/mod.ts';
 import { PULL_FLAG } from '../../protocol/mod.ts';
 import type { CanaryPulls } from '../canary/canary-pulls.ts';

@@ -24,7 +24,7 @@ interface Wanted {
   readonly count: number;
 }
 
-/** The list may end before `count`. */
+/** May return fewer than `count` entries, even if the queue has more. */
 export function listEntries(store: RecordStore, topic: StoredTopic, wanted: Wanted) {
   const count = Math.min(Math.max(wanted.count, 0), ENTRIES_MAX);
   const readDisk = () => {

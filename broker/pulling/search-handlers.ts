@@ -1,7 +1,7 @@
 /**
- * Searches messages by key, by unique key or by tag. An answer has the newest messages; a request with
- * a `lastKey` gets the messages before that one. A client that pages takes the key of the last message
- * in the answer, so the newest comes first in a search that may be paged.
+ * Searches messages by key, by unique key or by tag. An answer has the newest matching messages, or
+ * those before the request's `lastKey`. To get the next page, a client sends the key of the answer's
+ * last message. So a search that may have pages lists the newest message first.
  */
 import {
   type brokerRequests,
@@ -82,8 +82,8 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const { isCut, records } = tagged?.isCut
         ? { records: inLog.records, isCut: true }
         : await addTiered(parts, { ...query, isTag, isUnique }, inLog);
-      // A search by id does not fail: clients ask all brokers, and one error would hide another's
-      // answer.
+      // A search by id never fails: clients ask all brokers, and one broker's error would hide
+      // another's result.
       if (isCut && records.length === 0 && !isUnique) throw takesTooLong(isTag, query.key);
       const remark = remarkOf(store, { isCut, isTag });
       return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
@@ -91,7 +91,6 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
   };
 }
 
-/** Continues the search in tiered storage, if the answer has room. */
 async function addTiered(
   { tiering }: SearchParts,
   query: KeyQuery & Kind,
@@ -121,7 +120,7 @@ function takesTooLong(isTag: boolean, key: string): Failure {
   );
 }
 
-/** The flag for unique keys wins, as in RocketMQ. */
+/** `_UNIQUE_KEY_QUERY` has priority over `indexType`, as in RocketMQ. */
 function requireType({ _UNIQUE_KEY_QUERY: isUnique, indexType }: Header): string {
   const type = isUnique === true ? INDEX_TYPE.id : indexType || INDEX_TYPE.key;
   if (Object.values<string>(INDEX_TYPE).includes(type)) return type;
@@ -154,7 +153,8 @@ async function queryOf({ config, store, tiering }: SearchParts, header: Header):
   if (last?.topic === header.topic && hasId(last, messageId)) {
     return { ...query, before: logOffset };
   }
-  // `lastKey` is from another broker, so only its hour is usable. Round up: repeat rather than skip.
+  // `lastKey` is from another broker, so only its hour is usable. Round up, so that no message is
+  // skipped.
   return { ...query, endMs: Math.min(query.endMs, hourMs + HOUR_MS) };
 }
 

@@ -17,7 +17,7 @@ const KEPT_MS = 600_000;
 const STOP_MS = 200;
 const MASTER_ID = 0;
 
-/** `near`: the slave in the reader's zone. `stray`: any other slave, which redirects the reader. */
+/** `near`: this slave is in the reader's zone. `stray`: it is not, and must redirect the reader. */
 export type Visit = 'ordinary' | 'near' | 'stray';
 
 interface ReplicationPort {
@@ -64,13 +64,13 @@ export class ZoneReads {
     return MASTER_ID;
   }
 
-  /** On a master: the slave for the next pull, if there is a nearer one. */
+  /** On a master: returns the id of a slave in the reader's zone, if the next pull should use it. */
   findSlave(queue: object, group: string, nowMs: number, zone: string): number | undefined {
     const { core, ownId, replicas } = this.#replication;
     if (this.#zoneOf(ownId) === zone) return undefined;
     for (const id of core.caughtUp.members) {
-      // The slave must be connected and support zones. `canBeFenced` shows both: they came in one
-      // version.
+      // The slave must be connected and support zones. `canBeFenced` shows both, because fencing and
+      // zones came in the same version.
       if (this.#zoneOf(id) !== zone || !replicas.canBeFenced(id)) continue;
       const leases = this.#leasesOf(queue);
       if (nowMs < (leases.get(group) ?? 0)) return undefined;
@@ -80,7 +80,7 @@ export class ZoneReads {
     return undefined;
   }
 
-  /** Sends readers back to the master. Java clients would call a stopped slave until a new route. */
+  /** Sends readers back to the master. Java clients would call a stopped slave until routes change. */
   stop(clock: Clock): Promise<void> | undefined {
     this.#isStopping = true;
     return clock.monotonicMs() < this.#newestEndMs + LEASE_MS ? sleep(clock, STOP_MS) : undefined;

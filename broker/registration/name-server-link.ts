@@ -26,12 +26,10 @@ const RETRY_MS_MAX = 10_000;
 const RECONNECT_MS_MAX = 1000;
 
 /**
- * What to register: the topics with these names, all topics, or, as a heartbeat, the next part of
- * the table.
+ * What to register: the named topics, `all` topics, or `some`: the table's next part, as a heartbeat.
  */
 export type Scope = ReadonlySet<string> | 'all' | 'some';
 
-/** Registers topics with the name server. Rejects if that fails. */
 export type Register = (scope: Scope) => Promise<void>;
 
 export interface LinkParts {
@@ -72,10 +70,7 @@ export class NameServerLink {
     if (this.#failures === 0) this.#attempt();
   }
 
-  /**
-   * Registers everything again, because the name server was restarted or the broker's permission
-   * has changed.
-   */
+  /** Registers all topics again, for example because the name server has restarted. */
   refresh(): void {
     this.#pending = 'all';
     if (this.#failures === 0) this.#attempt();
@@ -121,8 +116,7 @@ export class NameServerLink {
     if (this.#isStopped) return;
     const longestMs = error instanceof NetworkError ? RECONNECT_MS_MAX : RETRY_MS_MAX;
     const boundMs = Math.min(longestMs, RETRY_MS_MIN * 2 ** Math.min(this.#failures, 10));
-    // Random delay, so that brokers that lost the name server at the same time do not all return at
-    // once.
+    // The delay is random, so that brokers that lost the name server together do not retry together.
     const delayMs = boundMs / 2 + random.below(boundMs / 2);
     if (this.#failures === 1) {
       const nameServer = formatAddress(this.address);
@@ -136,9 +130,7 @@ export class NameServerLink {
   }
 }
 
-/**
- * Logs a network error without its stack, because the name server may just not have started yet.
- */
+/** Omits the stack of a network error, because the name server may just not have started yet. */
 function loggable(error: unknown): unknown {
   return error instanceof NetworkError ? error.message : error;
 }

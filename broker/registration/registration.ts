@@ -67,9 +67,9 @@ export interface RegistrationParts {
   readonly nameServers: NameServerList;
   readonly topics: Topics;
   readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
-  /** Tells replication which master a name server has reported. Only slaves get these reports. */
+  /** Tells replication which master a name server has reported. Only slaves get such reports. */
   readonly onMaster?: (master: MasterAddresses) => void;
-  /** The broker stays out of the routes while this returns true. Call `refresh` afterwards. */
+  /** The broker stays out of the routes while this returns true. Call `refresh` when it turns false. */
   readonly isHeld?: () => boolean;
   /**
    * Whether a tenant owns the topic. Name servers know no tenants, so the broker must remove a tenant's
@@ -103,7 +103,7 @@ export class Registration {
     for (const address of parts.nameServers.addresses) this.#add(address);
     parts.topics.listen((changed, removed) => {
       const names = changed.map(({ name }) => name);
-      // Tools delete a topic only at the name servers of the primary.
+      // Tools delete a topic only at the primary site's name servers, so a standby reports deletions.
       const isCopy = parts.siteFields?.()?.primaryAddr !== undefined;
       const gone = removed.filter(
         ({ name }) => isCopy || (parts.role.isMaster && parts.hasTenant?.(name)),
@@ -119,14 +119,11 @@ export class Registration {
     });
   }
 
-  /**
-   * Whether clients can find this broker: at least one name server knows it, or none is configured.
-   */
+  /** Whether clients can find this broker: a name server has registered it, or none is configured. */
   get isKnown(): boolean {
     return this.#hasRegistered || !this.#parts.nameServers.isConfigured;
   }
 
-  /** Whether the last registration with any name server has succeeded. */
   get isListed(): boolean {
     return hasAny(this.#links.values(), (link) => link.isRegistered);
   }
@@ -163,7 +160,6 @@ export class Registration {
     this.#parts.nameServers.follow((addresses) => this.#follow(addresses));
   }
 
-  /** Registers with the new name servers of a list, and unregisters from the removed ones. */
   #follow(addresses: readonly Address[]): void {
     const wanted = new Set(addresses.map(formatAddress));
     for (const [key, link] of this.#links) {
@@ -228,8 +224,8 @@ export class Registration {
   }
 
   /**
-   * Whether this slave serves consumers of its zone. They leave a dead slave only when their routes
-   * lack it, so name servers must notice its death soon.
+   * Whether this slave serves the consumers of its zone. Consumers leave a dead slave only when it
+   * disappears from their routes, so name servers must notice its failure quickly.
    */
   get #servesZone(): boolean {
     return this.#parts.config.brokerZones !== '' && !this.#parts.role.isMaster;
@@ -262,10 +258,7 @@ export class Registration {
     return link;
   }
 
-  /**
-   * Unregisters the broker. A name server that cannot be reached notices when no more registrations
-   * arrive.
-   */
+  /** Unregisters the broker. An unreachable name server drops the broker when registrations stop. */
   async #leave({ address, isRegistered }: NameServerLink): Promise<void> {
     if (isRegistered) await Promise.allSettled([this.#unregister(address)]);
     this.#client.disconnect(address);
@@ -424,10 +417,7 @@ export class Registration {
   }
 }
 
-/**
- * Returns the parts of the table one after another, endlessly, so that topics lost by a name server
- * are registered again.
- */
+/** Yields the table's parts in an endless cycle, so a name server gets back any topics that it lost. */
 function* inTurns(topics: Topics): Generator<Topic[], never> {
   for (;;) {
     let part: Topic[] = [];
@@ -441,10 +431,7 @@ function* inTurns(topics: Topics): Generator<Topic[], never> {
   }
 }
 
-/**
- * Limits a topic's permission by the broker's, so that a broker being drained announces its topics
- * as not writable or not readable.
- */
+/** Limits a topic's permission by the broker's, so that routes show when a broker is being drained. */
 function limited(topic: TopicConfig, brokerPermission: number): TopicConfig {
   const isFree = (brokerPermission & READ_WRITE) === READ_WRITE;
   return { ...topic, perm: isFree ? topic.perm : topic.perm & brokerPermission };

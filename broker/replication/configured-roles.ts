@@ -29,7 +29,9 @@ export class ConfiguredRoles implements Elections {
     },
   };
   readonly isChosenForBackups = (): boolean => true;
-  /** Start time. It distinguishes this process from earlier ones, whose log may have ended elsewhere. */
+  /**
+   * When this process started. It identifies the process: an earlier one may have had another log end.
+   */
   readonly startMs: number;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
@@ -113,7 +115,7 @@ export class ConfiguredRoles implements Elections {
     const [master, log] = [parseAddress(masterAddr), parseAddress(haServerAddr)];
     const isOther = master !== undefined && follower.follow(master);
     if (log !== undefined && config.haMasterAddress === '') follower.followLog(log);
-    // Reconnect: a connection that began before the master's address was known brings no metadata.
+    // Reconnect: the slave gets no metadata if it connected before it knew the master's address.
     if (isOther && config.haMasterAddress !== '') follower.reconnect();
   }
 
@@ -129,7 +131,7 @@ export class ConfiguredRoles implements Elections {
     follower.reconnect();
   }
 
-  /** The name servers know `count` brokers of the group, including this broker. */
+  /** Notes that the name servers know `count` brokers of the group, including this broker. */
   countAlive(count: number): void {
     if (count === this.#aliveCount) return;
     this.#aliveCount = count;

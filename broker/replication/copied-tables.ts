@@ -23,7 +23,7 @@ import type { Tables } from '../journal/tables.ts';
 import { isShared } from './log-comparison.ts';
 import { type PolledMaster, requireFollowed, runFor } from './master-tables.ts';
 
-/** About a millisecond of work. */
+/** A slice of this many entries is about a millisecond of work. */
 const ENTRIES_PER_SLICE = 256;
 /** Maximum number of topic deletions to verify per list. Each check costs two requests. */
 const PROOFS_PER_LIST = 256;
@@ -58,7 +58,7 @@ export class CopiedTables {
   #listed: Partial<Record<ListName, Set<string>>> = {};
   #versions: Partial<Record<ListName, DataVersion>>;
   #missing = new Map<string, MissingTopic>();
-  /** At the last copy of the groups: the master's table version, and the local table's changes. */
+  /** The master's table version and the local change count, when the groups were last copied. */
   #copiedGroups: readonly unknown[] = [];
 
   constructor(parts: CopyParts) {
@@ -104,7 +104,7 @@ export class CopiedTables {
     const isCopied = isDeepStrictEqual(this.#copiedGroups, [dataVersion, groups.changes.count]);
     this.#noteVersion('groups', dataVersion);
     groups.adoptVersion(dataVersion);
-    // RocketMQ clears these bits without a new version.
+    // Always copy the forbidden bits, because RocketMQ clears them without changing the version.
     yield* this.#list('forbidden', forbidden, (group, bits) => {
       this.#setOfGroup(group, 'forbidden', bits.size === 0 ? undefined : bits);
     });
@@ -128,7 +128,7 @@ export class CopiedTables {
     return this.#list('modes', entries, this.#tables.modes.setEntry);
   }
 
-  /** Removes entries that this round's lists lack. The lists date from log offsets `from` to `to`. */
+  /** Removes entries that this round's lists lack. The lists were made between two log offsets. */
   async removeUnlisted(master: PolledMaster, from: number, to: number): Promise<void> {
     const { log, store } = this.#parts;
     await runFor(master, this.#removeEntries(to));
@@ -178,10 +178,10 @@ export class CopiedTables {
 
   /**
    * Whether the master has really deleted the topic. The master may instead have lost its topics file,
-   * or have been elected before it copied the topic. So the proof is that the master's log has the
+   * or have been elected before it copied the topic. A deletion is proven if the master's log has the
    * topic's last message, but the master reports that message's queue as empty. Gantry 0.1 reports
-   * every queue of an unknown topic as empty, but in the two other cases it restores the topic's
-   * settings.
+   * every queue of an unknown topic as empty, but after a lost file or an early election it restores
+   * the topic's settings.
    */
   async #isDeleted({ address, client }: PolledMaster, topic: string): Promise<boolean> {
     const { store } = this.#parts;
@@ -217,7 +217,7 @@ export class CopiedTables {
     this.#listed[name] = listed;
   }
 
-  /** Sets one half of a group's entry (the master lists them separately). Keeps the table version. */
+  /** Sets a group's config or forbidden bits, which the master lists separately. Keeps the version. */
   #setOfGroup<H extends keyof GroupSettings>(name: string, half: H, value: GroupSettings[H]): void {
     const { groups } = this.#tables;
     const [entry, version] = [groups.entryOf(name), groups.version];

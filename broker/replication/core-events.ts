@@ -42,7 +42,9 @@ export interface Facts {
   readonly contact: 'electors' | 'master' | 'none';
   /** The replicas' progress. `ends` lists only the connected replicas. */
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };
-  /** Senders or consumers rely on every electable broker having the log up to this offset. */
+  /**
+   * Log offset that every electable broker must have reached, because senders or consumers rely on it.
+   */
   readonly promisedEnd: number;
   readonly log: Readonly<Record<Watermark, number> & { isFull: boolean }>;
 }
@@ -61,7 +63,10 @@ export type Event = Readonly<
   | { kind: 'upToDate'; asOfMs: number }
   /** An administrator has asked for a hand-over, or the broker is stopping. */
   | { kind: 'handOver'; wanted: number | undefined }
-  /** From here on: results of effects. `isWhole`: the store has its first log files and its tables. */
+  /**
+   * This and the following events are results of effects. `isWhole`: the store has its first log files
+   * and its tables.
+   */
   | { kind: 'epochSaved'; epoch: number; start: number; isWhole: boolean; acceptsLoss: boolean }
   | { kind: 'noneHasMore' }
   | { kind: 'epochRefused' }

@@ -48,9 +48,9 @@ const RETRY_MS = 10_000;
  * snapshot of large tables, which replicas wait for before they connect.
  */
 const ALONE_MS_MAX = 15_000;
-/** A master hands over after this long outside the routes. Registering again takes less time. */
+/** A master hands over after this long outside the routes. A normal re-registration is faster. */
 const UNLISTED_MS_MAX = 15_000;
-/** How long a broker waits for a replica to feed, if its election accepted a loss of records. */
+/** How long an incomplete broker waits for a replica to feed, if its election accepted a loss. */
 const UNFED_MS_MAX = 3000;
 const UNFIT = 'it lacks metadata, its disk is full, or too few brokers could copy its log lately';
 
@@ -61,11 +61,13 @@ type Settings = Pick<
 
 type SavedEpoch = Omit<Extract<Event, { kind: 'epochSaved' }>, 'kind'>;
 
-/** The state of this broker during one epoch in which it is elected. */
+/** The state of this broker during an epoch for which it was elected. */
 interface Office {
   readonly start: number;
   readonly isStandby: boolean;
-  /** Set while the broker only feeds replicas: the time when it stops waiting for absent replicas. */
+  /**
+   * Set while the broker only feeds its replicas: the time when it stops waiting for absent replicas.
+   */
   feedsUntilMs: number | undefined;
   readonly policy: SyncStateSetPolicy;
   caughtUp: WantedSet;
@@ -176,7 +178,7 @@ export class ReplicaCore {
     return Math.min(this.caughtUp.members.length, this.#inSync(quorum).length);
   }
 
-  /** Whether another master may have been elected without this broker being able to find out. */
+  /** Whether another master may have been elected, and this broker has no way to find out. */
   mayBeDeposed({ contact, quorum }: Pick<Facts, 'contact' | 'quorum'>): boolean {
     if (contact === 'electors') return false;
     if (quorum.electable === 'majority' || this.#isInMinority(quorum)) return true;
@@ -307,7 +309,8 @@ export class ReplicaCore {
 
   #handOverIfDue(office: Office, elapsedMs: number, facts: Facts): Effect[] {
     const { isListed, nowMs, ownId } = facts;
-    // Go round by id, so that two full brokers do not pass the role back and forth.
+    // Choose the next higher id, cyclically, so that two full brokers do not pass the role back and
+    // forth.
     const placeOf = (id: number): number => (id > ownId ? id : id + 2 ** 32);
     // Skip full brokers, which would hand over again. A broker that only feeds accepts any successor.
     const candidates = this.#findCandidates(facts, placeOf).filter(
@@ -330,7 +333,7 @@ export class ReplicaCore {
     return this.#beginHandOver(office, preferred.id, facts, 'that broker is preferred');
   }
 
-  /** Returns the reason why another broker would be a better master, if there is a reason. */
+  /** Returns why another broker would be a better master; undefined if there is no reason. */
   #findFault(office: Office, elapsedMs: number, { log }: Facts): string | undefined {
     const { flushDiskType, syncFlushTimeout } = this.#settings;
     const { troubleMs } = office;
@@ -344,7 +347,6 @@ export class ReplicaCore {
     return troubleMs.unlisted < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
   }
 
-  /** Returns possible successors. Brokers that are in the routes come first. */
   #findCandidates({ peers, quorum }: Facts, placeOf: (id: number) => number): Peer[] {
     return peers
       .filter(({ id }) => this.#inSync(quorum).includes(id))
@@ -402,7 +404,7 @@ export class ReplicaCore {
     const { office, successor } = this.#handOver;
     assert(failure !== undefined || office !== this.#office, 'no office after a hand-over');
     this.#handOver = undefined;
-    // An election whose answer was late may still take effect.
+    // If the answer to the election request timed out, the successor may still be elected.
     const unsure = unsureMs === undefined ? [] : [{ id: successor, knownFromMs: nowMs + unsureMs }];
     office.successors = [...office.successors.slice(0, -1), ...unsure];
     return [{ kind: 'recheckWaiting' }, { kind: 'endHandOver', successor, failure }];

@@ -18,13 +18,12 @@ export type GroupHandlers = Partial<Handlers<typeof brokerRequests>>;
 export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   /** The requests that the elections answer in place of `replication-handlers.ts`. */
   readonly handlers: GroupHandlers;
-  /** A master without epochs reports these three fields to its slaves; see `ConfiguredRoles`. */
+  /** A master with a configured role reports these three fields to its slaves (`ConfiguredRoles`). */
   readonly isSync?: boolean;
   readonly mayLackTail?: boolean;
   readonly startMs?: number;
-  /** The current Raft term. */
   readonly term?: number;
-  /** What a master knows about the disks of the other brokers. */
+  /** Asks the other brokers how full their disks are. Used by an elected master. */
   readonly countDisks?: ReturnType<typeof diskCounter>;
   /** Opens the ports that elections need. Called before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;

@@ -42,7 +42,7 @@ export class Epochs {
     return this.all.at(-1);
   }
 
-  /** Adds an epoch durably. Fails on a full disk, unless `mayUseReserve` allows the reserve file. */
+  /** Adds an epoch durably. On a full disk this fails, unless `mayUseReserve` is true. */
   begin(epoch: number, start: number, mayUseReserve = false): void {
     if (this.last?.epoch === epoch) return;
     const older = this.all.filter((entry) => entry.epoch < epoch && entry.start < start);
@@ -81,7 +81,6 @@ export class Epochs {
     if (left.length < this.all.length) this.#save(left);
   }
 
-  /** The epoch that the byte at `offset` was written in. */
   at(offset: number): Epoch | undefined {
     return this.all[Math.max(0, this.#indexAt(offset))];
   }

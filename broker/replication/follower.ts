@@ -54,24 +54,23 @@ export class Follower {
   readonly client: RemotingClient;
   /** Copies the metadata from a master that keeps no journal. */
   readonly metadataCopy: MetadataCopy;
-  /** The master's address for clients, and its last answer to PREPARE_REPLICA. */
+  /** The master's address for clients, and the master's last answer to PREPARE_REPLICA. */
   master: Address | undefined;
   answer: Prepared = {};
   /** The master's last answer, if the comparison showed that the master lacks messages of this log. */
   lackingMaster: Prepared | undefined;
   /** The master's confirm offset, which comes with each frame of the log. */
   confirmedByMaster = 0;
-  /** See `MasterLog`. */
   lossEpoch: number | undefined;
-  /** The offset from which this broker has given up its log for the log of the other site. */
+  /** Log offset from which this broker has replaced its own records with those of the other site. */
   cutOffset: number | undefined;
   /** Why the last attempt to follow the master failed; not set for network errors. */
   refusal: string | undefined;
   /** Called with each PREPARE_REPLICA answer from a master of this site. */
   onPrepared = (_answer: Prepared): void => undefined;
   /**
-   * Set by `../site/`. Saves a copy of the log from offset `from` on. While the copy is not ready, it
-   * returns the reason. When the copy is ready, it makes this follower reconnect.
+   * Set by `../site/`. Starts to save a copy of the log from offset `from` on. Until the copy is ready,
+   * returns the reason for waiting. When the copy is ready, this follower is made to reconnect.
    */
   keepTail = (_from: number): string | undefined => undefined;
   readonly #parts: LinkParts;
@@ -88,7 +87,9 @@ export class Follower {
   #role = { epoch: -1, ownId: 0 };
   /** The end of the master's log when this broker last connected; infinite before that. */
   #masterEnd: number = Number.POSITIVE_INFINITY;
-  /** The snapshot with the missing tables ends before this log offset. The next master may cut it. */
+  /**
+   * The snapshot that brings the missing tables ends before this log offset. A new master may cut it.
+   */
   #tablesEnd = 0;
   /** The end of the last snapshot that a standby has asked for. The standby may not have it yet. */
   #relayedEnd = 0;
@@ -125,7 +126,9 @@ export class Follower {
     this.confirmedByMaster = 0;
   }
 
-  /** What an election may assume about this log. Reading it notes that the log has become complete. */
+  /**
+   * What an election may assume about this log. If the log has caught up, this getter saves that fact.
+   */
   get logState(): LogState {
     // `#masterEnd` covers all records that were confirmed before this broker connected.
     if (this.#parts.store.writtenEnd >= this.#masterEnd) {
@@ -148,7 +151,7 @@ export class Follower {
     if (this.#parts.logKind.protocol.hasEpochs) this.#state.noteLack('tables');
   }
 
-  /** Notes that the log may lack confirmed records. */
+  /** Notes that the log may lack confirmed records, until it has caught up again. */
   distrustLog(): void {
     this.#masterEnd = Number.POSITIVE_INFINITY;
     this.#state.hasCaughtUp = false;
@@ -334,14 +337,14 @@ export class Follower {
   /** Compares the logs again, because the master may have restarted since the first comparison. */
   #onHandshake(history: LogHistory): void {
     if (this.#isOtherTerm({ history })) refuse(`it is not the master of term ${this.#role.epoch}`);
-    // A log without epochs has already been compared by its records.
+    // A log without epochs needs no check here: its records have already been compared.
     const fit = this.#state.epochs.last && this.#fit({ history });
     if (fit === 'refuse') refuse('it lacks messages of this broker');
     if (fit === 'copyAnew') this.reconnect();
     else this.#masterEnd = Math.max(history.end, this.lacksTables ? this.#relayedEnd : 0);
   }
 
-  /** Does with this log what `log-fit.ts` decides. Throws `DiskError`. */
+  /** Keeps, cuts or clears this log, as `log-fit.ts` decides. Throws `DiskError`. */
   #fit(master: MasterLog) {
     const { logKind, runtime, store } = this.#parts;
     assert(this.#timer !== undefined, 'that only a slave changes its log');
@@ -383,10 +386,11 @@ export class Follower {
     const { cutOffset, isStandby } = this.answer;
     const own = generationOf(this.#state.epochs.last?.epoch ?? 0);
     if (this.#path !== undefined) return true;
-    // Logs that agree beyond the cut of the elected broker are both copies of the primary's.
+    // If the logs agree beyond the elected broker's cut, both are copies of the primary's log.
     const { minOffset } = this.#parts.store;
     if (cutOffset !== undefined && from <= Math.max(cutOffset, minOffset)) return true;
-    // The elected broker may have cut its log since it answered. The sites take generations in turn.
+    // The elected broker may have cut its log since it answered. Generations alternate between the
+    // sites.
     if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
     return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;
   }
@@ -422,7 +426,6 @@ export class Follower {
     return describeLog(this.#parts, this.#state);
   }
 
-  /** The client for requests to the current master. */
   get #client(): RemotingClient {
     return this.#path?.client ?? this.client;
   }
@@ -475,7 +478,7 @@ export class Follower {
       });
       return code === responseCodes.SUCCESS ? header : undefined;
     } catch (error) {
-      // An old DNS record may have led to another broker.
+      // Disconnect, because an old DNS record may have led to another broker.
       if (error instanceof RemoteRefusal) this.#client.disconnect(formatAddress(master));
       throw error;
     }

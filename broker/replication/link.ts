@@ -44,7 +44,6 @@ export class Pulse {
     return this.#parts.runtime.clock.monotonicMs() - this.lastWriteMs;
   }
 
-  /** Call this every `PULSE_MS`. Returns the action that is due, if any. */
   tick(logOffset: number): 'end' | 'heartbeat' | undefined {
     this.bytesInSecond = this.#offsetAtTick < 0 ? 0 : logOffset - this.#offsetAtTick;
     this.#offsetAtTick = logOffset;
@@ -53,7 +52,7 @@ export class Pulse {
   }
 }
 
-/** Returns the text of a peer or disk error, which ends only one attempt. Rethrows other errors. */
+/** Returns the message of a peer or disk error, which ends only one attempt. Rethrows other errors. */
 export function reasonOf(error: unknown): string {
   const expected = [DiskError, Failure, NetworkError, RemoteRefusal, StoreError];
   if (expected.some((kind) => error instanceof kind)) return (error as Error).message;

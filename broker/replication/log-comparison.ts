@@ -44,7 +44,6 @@ export async function findCommonEnd(parts: Readers, master: Address): Promise<nu
   return undefined;
 }
 
-/** Whether both brokers have the same record at `offset`. */
 export async function isShared(parts: Readers, master: Address, offset: number): Promise<boolean> {
   const pair = await findBoth(parts, master, offset);
   return pair?.ours.equals(pair.theirs) === true;

@@ -29,10 +29,9 @@ export interface OwnLog extends LogHistory {
   readonly rules: FitRules;
   readonly saved: Saved;
   readonly start: number;
-  /** See `ReplicaState`. */
   readonly exitOffset: number;
   readonly confirmOffset: number;
-  /** These functions may have to read the disk, so they are called only when the result matters. */
+  /** The following functions may read the disk, so call them only when the result matters. */
   readonly hasMessagesFrom: (offset: number) => boolean;
   readonly hasDeletionFrom: (offset: number, alsoUnconfirmed?: boolean) => boolean;
   readonly isBoundary: (offset: number) => boolean;
@@ -111,7 +110,7 @@ function fitRelated(own: OwnLog, master: MasterLog): Fit {
 /**
  * Whether the elected broker of a standby still has a log tail that this replica has already cut. The
  * brokers of a former primary cut one after another, and an election may come in between. If this
- * replica copied the tail again, the cutting might never finish.
+ * replica copied the tail again, the tail might never disappear from the site.
  */
 export function offersLostTail(own: OwnLog, { history, isCopying, isStandby }: MasterLog): boolean {
   if (isStandby !== true || isCopying === true || history === undefined) return false;
@@ -131,7 +130,7 @@ function hasBegunApart(own: OwnLog, master: MasterLog): boolean {
   return isLater && isGivenUp(0, own, master);
 }
 
-/** Decides for a log that kept growing while the other site was promoted. */
+/** Decides what to do with a log that kept growing while the other site was promoted. */
 function rejoin(own: OwnLog, master: MasterLog, shared?: number, gap?: string): Fit | undefined {
   const saveFrom = Math.max(own.start, shared ?? 0, master.cutOffset ?? 0);
   if (shared === undefined) {
@@ -161,12 +160,12 @@ function findLastingChange(own: OwnLog, master: MasterLog, offset: number): stri
 }
 
 /**
- * Cuts the log if possible. Otherwise the log is replaced, but only if it has no messages, because only
- * a cut saves what it removes.
+ * Cuts the log if possible. Otherwise replaces the log, but only if it has no messages: a cut saves the
+ * removed records in a file, and a replacement does not.
  */
 function cutBack(own: OwnLog, at: number): Fit {
   if (at >= own.start && own.isBoundary(at)) return { kind: 'cut', at };
-  // With terms, `refuseCut` has shown that none of the messages was confirmed.
+  // With Raft terms, `refuseCut` has already shown that none of the messages was confirmed.
   return own.rules.areTerms && at < own.start
     ? UNUSED
     : replaceIfUnused(own, own.rules.nothingShared);
@@ -196,8 +195,7 @@ export function findSharedEnd(own: OwnLog, master: MasterLog): number | undefine
 }
 
 /**
- * Returns why the log must not be replaced. It may be replaced only if it is an old log of the same
- * group, or has nothing worth keeping.
+ * Returns why the log must not be replaced. Allowed are an old log of this group, and a worthless log.
  */
 function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (own.start === own.end) return undefined;
@@ -210,7 +208,7 @@ function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | u
   return own.hasMessagesFrom(0) ? own.rules.lacksPromised : own.rules.findPromise(0, own, master);
 }
 
-/** A log without epochs cannot prove that it is from this group, so only an expired log qualifies. */
+/** A log without epochs cannot prove that it is from this group, so it is replaced only if expired. */
 function isExpiredCopy(own: OwnLog): boolean {
   return (own.saved.origin !== undefined || own.hasJournal()) && own.hasExpired();
 }
@@ -218,7 +216,7 @@ function isExpiredCopy(own: OwnLog): boolean {
 function refuseCut(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (shared === own.end) return undefined;
   if (master.mayLackTail === true) return LACKS_TAIL;
-  // The master may have lost its log. After a crash the confirm offset may not show that.
+  // The master may have lost its log. After a crash, our confirm offset may be too low to show this.
   if (shared === undefined && own.hasMessagesFrom(0)) return own.rules.nothingShared;
   return own.rules.findPromise(shared ?? 0, own, master);
 }
@@ -237,7 +235,7 @@ function isGivenUp(offset: number, own: OwnLog, master: MasterLog): boolean {
   const isOutside = offset >= (own.saved.exit?.offset ?? Number.POSITIVE_INFINITY);
   const mayGo = isOutside || (own.epochs.at(-1)?.epoch ?? -1) < lossEpoch;
   if (history !== undefined) return mayGo;
-  // The messages that a broker has stored before it joined the group count as confirmed.
+  // Messages that a broker stored before it joined the group count as confirmed.
   return (mayGo && lossEpoch !== 0) || !own.hasMessagesFrom(offset);
 }
 

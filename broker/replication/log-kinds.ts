@@ -1,7 +1,5 @@
 /**
- * The rules for copying a log that differ between replication modes: how two logs are compared, and
- * which records must be kept. `replication.ts`, `follower.ts` and `log-fit.ts` get the rules of one
- * mode.
+ * The rules that differ between replication modes: how logs are compared, and which records must stay.
  */
 import { type Address, DiskError } from '../../runtime/mod.ts';
 import type { AppendStore, LogStore } from '../../store/mod.ts';
@@ -78,7 +76,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
   },
   dledger: {
     areTerms: true,
-    // Raft never cuts confirmed records, so this happens only if the group lost most of its disks.
+    // Raft never cuts confirmed records, so a conflict means that the group lost most of its disks.
     findPromise: (offset, own) =>
       offset < own.confirmOffset && own.hasMessagesFrom(offset) ? RAFT_CONFLICT : undefined,
     lacksPromised: RAFT_CONFLICT,
@@ -93,7 +91,7 @@ export const LOG_KINDS: Record<'configured' | 'controllers' | 'dledger', LogKind
       return { sharedEnd: await findCommonEnd(readers, master) };
     },
     noteFitted(state, store, { history }) {
-      // The cut may have removed plain records that hid the terms before them.
+      // The cut may have removed plain (non-DLedger) records that hid the terms before them.
       if (history === undefined) state.epochs.adoptTerms(store);
       else state.epochs.cutAt(store.writtenEnd);
       noteInGroup(state, store);

@@ -11,7 +11,6 @@ import { type LinkParts, Pulse, reasonOf } from './link.ts';
 import { type LogProgress, Pacing } from './pacing.ts';
 import { encodeHistory, refuse } from './protocols.ts';
 
-/** Maximum bytes of the log in one write. */
 const WRITE_BYTES = 256 * 1024;
 /** Number of bytes loaded from files at a time. Other work runs between two loads. */
 const LOAD_BYTES = 8 * WRITE_BYTES;
@@ -20,9 +19,10 @@ const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface SenderOwner extends LogProgress {
   readonly epochs: Epochs;
-  /** Whether a replica that has accepted the epochs may copy the log. Until then, it is ignored. */
+  /**
+   * Whether a replica that has accepted the epochs may copy the log. If not, its reports are ignored.
+   */
   admit(replicaId: number): boolean;
-  /** Called when a replica has reported the end of its log. */
   onReport(): void;
   /** Called when the connection ends. `reason` is set if this master closed it. */
   onEnd(sender: LogSender, reason: string | undefined): void;
@@ -35,7 +35,7 @@ export class LogSender implements ConnectionEvents {
   /** The replica's id in its group, if it has sent one. */
   replicaId: number | undefined;
   canBeFenced = false;
-  /** How much of the log the replica has, and the next byte to send; -1 before its first report. */
+  /** The end of the replica's log, and the next offset to send. Both are -1 before the first report. */
   replicaEnd = -1;
   nextOffset = -1;
   readonly #parts: LinkParts;
@@ -77,7 +77,6 @@ export class LogSender implements ConnectionEvents {
     return this.replicaEnd >= 0 && this.behindBytes < GAP_BYTES_MAX;
   }
 
-  /** Sends the new bytes. Call this when the log has grown. */
   send(): void {
     try {
       while (this.#mayWrite && !this.#isLoading) {

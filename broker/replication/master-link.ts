@@ -9,7 +9,7 @@ import { encodeHello, type Hello, type MasterEvents } from './protocols.ts';
 import { ReceivedLog } from './received-log.ts';
 
 export class MasterLink implements ConnectionEvents {
-  /** The address from which the log comes. */
+  /** The master's replication address. */
   readonly master: string;
   /** `refused` means that the logs do not match. Undefined until the master's data decides this. */
   outcome: 'answered' | 'refused' | undefined;
@@ -92,13 +92,13 @@ export class MasterLink implements ConnectionEvents {
     this.end('the connection broke');
   }
 
-  /** Writes what was received. When the broker changes its role, this must happen at once. */
+  /** Writes and reports the received bytes. Also called by `end`, because a role change cannot wait. */
   readonly #settle = (): void => {
     if (!this.#isFresh) return;
     this.#isFresh = false;
     const { store } = this.#parts;
     store.write();
-    // Report first: senders may be waiting for it, while queues and index are not urgent.
+    // Report before the commit: senders may wait for the report, while queues and index are not urgent.
     if (store.writtenEnd > this.#reported) this.#report();
     store.commit();
   };

@@ -56,10 +56,10 @@ function hasMore(facts: ReadonlyMap<string, string>, ownStart: number): boolean 
 }
 
 /**
- * Tells an elected master whether it may remove log files early. A single full disk must not cause
- * that, so the master may only if the other brokers' disks are filling up too. Otherwise the master
- * hands over when its disk is full. A group counts as full if enough brokers for a send answer, and all
- * their disks are filling up.
+ * Tells an elected master whether it may remove log files early. It may only if the other brokers'
+ * disks are filling up too, because a single full disk must not cause early removal. Otherwise the
+ * master hands over when its disk is full. A group counts as full if all brokers that answer have disks
+ * that are filling up, and these brokers are enough for a send.
  */
 export function diskCounter(group: Group, find = group.findOthers) {
   let before = { away: '', sinceMs: 0, seenMs: 0 };
@@ -108,7 +108,6 @@ function totalBytesOf(facts: ReadonlyMap<string, string>): number {
   return Number(count) * 1024 ** 'BKMGTPE'.indexOf(unit);
 }
 
-/** Returns `error` if it is a refusal or a network error; otherwise throws it. */
 export function requireExpected(error: unknown): Error {
   if (error instanceof RemoteRefusal || error instanceof NetworkError) return error;
   throw error;

@@ -35,8 +35,7 @@ export class MetadataCopy {
   #master: Address | undefined;
   #timer: Timer | undefined;
   /**
-   * Created at the first `start`, after the files are loaded. `start` is called again when a slave gets
-   * its id.
+   * Created at the first `start`, after the files are loaded. A slave starts again when it gets its id.
    */
   #copy: CopiedTables | undefined;
   /** The current round. A round with a former master may still wait for its timeout. */
@@ -51,7 +50,6 @@ export class MetadataCopy {
     this.#parts = parts;
   }
 
-  /** Sets the master's address for clients; undefined means that there is no master. */
   follow(master: Address | undefined): void {
     const [before, now] = [this.#master, master].map((one) => one && formatAddress(one));
     if (before === now) return;
@@ -119,8 +117,8 @@ export class MetadataCopy {
     return {
       topics: async () => runFor(master, copy.copyTopics(await topics())),
       groups: async () => runFor(master, copy.copyGroups(await groups())),
-      // Offsets must wait for the log: a POP group's offset is past unacknowledged messages, which only
-      // the log records.
+      // Apply offsets only when this log has caught up with them. A POP group's offset is past
+      // unacknowledged messages, which only the log records.
       offsets: async () => {
         const body = await fetch('GET_ALL_CONSUMER_OFFSET', TABLE_MS);
         const table = await runFor(master, consumerOffsetTable.decodeInSlices(body, 'offsetTable'));

@@ -1,4 +1,4 @@
-/** A standby's brokers tell each other which messages it missed, so that no election forgets this. */
+/** A standby's brokers tell each other which messages their site missed, so this survives elections. */
 import type { Prepared } from './log-fit.ts';
 import type { ReplicaState } from './state/replica-state.ts';
 

@@ -20,12 +20,12 @@ export async function isOtherLog(
   const { minOffset = 0, minOffsetMs = Infinity } = master;
   const shared = findSharedEnd(own, master);
   if (shared === undefined) return own.end > minOffset;
-  // No record that this log still has is shared. That is normal only after a promotion.
+  // This log no longer has any shared record. That is normal only after a promotion.
   if (shared <= own.start) return shared === 0 || !hasOtherGeneration(own, master);
   const last = findRecordBefore(readers.store, shared);
   if (last === undefined) return false;
   if (last >= minOffset) return !(await isShared(readers, address, last));
-  // What the other site has removed must be older than what it has kept.
+  // In a related log, the shared record that the other site removed is older than all that it kept.
   const isNewer = (findTimeAt(readers.store, last) ?? 0) > minOffsetMs;
   return isNewer && hasOtherGeneration(own, master);
 }

@@ -43,7 +43,6 @@ function hasMessagesFrom(store: QueueStore, offset: number): boolean {
   return topics.some((name) => store.queuesOf(name).some(isLater));
 }
 
-/** When the record at this log offset was stored. */
 export function findTimeAt(store: QueueStore, offset = -1): number | undefined {
   return findMessage(store, offset)?.storeTimestamp;
 }

@@ -18,7 +18,7 @@ export interface Pace {
 export const REPLICA_PACE: Pace = { periodMs: 10, checkMs: 2 };
 /** Senders never wait for a standby site, so no checks are needed between its batches. */
 export const STANDBY_PACE: Pace = { periodMs: 25, checkMs: 25 };
-/** Bytes are held back only after the log has grown steadily for this long. Earlier, it saves little. */
+/** Bytes are held back only after the log has grown steadily for this long. Short bursts gain little. */
 export const STEADY_MS = 50;
 
 export interface LogProgress {
@@ -60,7 +60,6 @@ export class Pacing {
     this.#sentMs = nowMs;
   }
 
-  /** Whether the new bytes should be held back to form a larger batch. */
   holdsBack(): boolean {
     if (!this.#isSurplus || this.#sentMs < this.#steadyFromMs) return false;
     const { checkMs, periodMs } = this.#progress.pace;

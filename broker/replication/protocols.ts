@@ -28,14 +28,16 @@ const HISTORY_BYTES = 20;
 const EPOCH_BYTES = 12;
 /** Maximum frame size. RocketMQ's replicas accept no larger frames. */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
-/** Buffer limit. It exceeds any frame or record, so only records that the store refuses reach it. */
+/**
+ * Limit of a `FrameBuffer`. It exceeds any frame, so it is reached only if the store refuses records.
+ */
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
 const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };
 
 export interface Hello {
   readonly replicaId: number;
-  /** Whether the replica at once tells the controllers when it leaves its master, with its log end. */
+  /** Whether the replica reports its log end to the controllers as soon as it leaves its master. */
   readonly canBeFenced?: boolean;
 }
 
@@ -199,7 +201,6 @@ function takeHistory(bytes: Buffer, at: number, events: MasterEvents): number {
   return end;
 }
 
-/** Refuses an invalid frame size before memory is allocated for it. */
 function requireSize(bytes: number): number {
   if (bytes >= 0 && bytes <= FRAME_BYTES_MAX) return bytes;
   return refuse(`it sends no log: a frame of ${bytes} bytes`);

@@ -1,6 +1,8 @@
 /** The rule for how many copies a record needs. It is read in every turn, so nothing here allocates. */
 
-/** A record is confirmed when `votes` of the `voters` have it. Never, if `votes` exceeds the voters. */
+/**
+ * A record is confirmed when `votes` of the `voters` have it. `votes` may exceed the number of voters.
+ */
 export interface Rule {
   readonly voters: readonly number[];
   readonly votes: number;
@@ -9,7 +11,7 @@ export interface Rule {
 export interface Quorum extends Rule {
   /** Rules that the electors may adopt at any moment. A record must meet them too. */
   readonly next?: readonly Rule[];
-  /** Number of brokers (the master and any replicas) that must have a message before its answer. */
+  /** Number of brokers, including the master, that must have a message before its sender is answered. */
   readonly copies: number;
   /** Sends are refused while fewer than this many brokers are in sync. */
   readonly inSyncMin: number;
@@ -19,7 +21,6 @@ export interface Quorum extends Rule {
   readonly electable: readonly number[] | 'majority';
 }
 
-/** How much of the log each replica has reported. */
 export interface Reports<Id = number> {
   endOf(replica: Id): number;
 }

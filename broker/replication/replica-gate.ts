@@ -99,7 +99,6 @@ export class ReplicaGate {
     return read(connection);
   }
 
-  /** Ends the connections that are not admitted yet. */
   closeOpenings(): void {
     for (const refuse of this.#openings) refuse('this broker is no longer the master');
   }
@@ -123,10 +122,7 @@ export class ReplicaGate {
   }
 }
 
-/**
- * Connects a replica to its master. It uses TLS if the master offers TLS, and the replica has `useTLS`
- * set or enforces TLS.
- */
+/** Connects a replica to its master: with TLS if the master offers it, and the replica wants TLS. */
 export function replicaDialer({ config, runtime }: LinkParts) {
   const useTLS = config.useTLS || config['tls.server.mode'] === 'enforcing';
   const tls = clientTlsOf(runtime, { ...config, useTLS });

@@ -50,7 +50,6 @@ export class Replicas {
     parts.store.observe({ onWatermark: () => this.send() });
   }
 
-  /** Sends the new bytes to all replicas. Call this when the log has grown. */
   send(): void {
     for (const sender of this.senders) sender.send();
     for (const sender of this.#ofOtherSite) sender.send();
@@ -70,7 +69,10 @@ export class Replicas {
     return sender;
   }
 
-  /** Whether the standby has the log up to `end`, and the rest is sent. True if none is connected. */
+  /**
+   * Whether the standby has the log up to `end`, and the rest was sent. True if no standby is
+   * connected.
+   */
   isAtOtherSite(end: number): boolean {
     const sender = this.#ofOtherSite.at(-1);
     if (sender === undefined) return true;
@@ -84,8 +86,8 @@ export class Replicas {
   }
 
   /**
-   * Returns what a replica needs to connect. If the port was in use, this is the only retry to open it:
-   * a broker without replicas must not take the port from another broker that is restarting.
+   * Returns what a replica needs to connect. If the port was in use, tries again to open it. There is
+   * no other retry, so that a broker without replicas does not take the port from a restarting broker.
    */
   offer(isForBroker: boolean) {
     if (this.#isPortTaken && this.#listener !== undefined) this.#listen();
@@ -146,7 +148,6 @@ export class Replicas {
     return this.senders.findLast((sender) => sender.replicaId === replicaId)?.canBeFenced === true;
   }
 
-  /** The end of the log of each replica that has sent its id. */
   ends(): Map<number, number> {
     const ends = new Map<number, number>();
     for (const { replicaId, replicaEnd } of this.senders) {
@@ -155,7 +156,6 @@ export class Replicas {
     return ends;
   }
 
-  /** Makes the replicas that do not follow the log yet connect again. */
   dropNewcomers(): void {
     for (const sender of this.senders.filter(isNewcomer)) sender.end('it can follow the log now');
   }

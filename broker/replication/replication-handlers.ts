@@ -123,7 +123,7 @@ async function prepareAtStandby(
   };
 }
 
-/** Controllers know only the losses of their own site. */
+/** Tells a replica which losses were accepted. Controllers know only the losses of their own site. */
 function describeSite(replication: Replication, { isOtherSite = false }: Wanted): Prepared {
   const { core, epochs, follower, state, store } = replication;
   const { generation } = state.saved;
@@ -178,7 +178,9 @@ export function roleHandlers(replication: Replication): GroupHandlers {
   };
 }
 
-/** Refuses a caller from another group. This broker may have got a former address of that group. */
+/**
+ * Refuses a caller from another group. This broker may have taken over a former address of that group.
+ */
 export function requireOwnGroup({ brokerName }: { brokerName: string }, caller = brokerName): void {
   if (caller === brokerName) return;
   const reason = `this broker belongs to ${brokerName}`;

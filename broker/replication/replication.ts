@@ -111,7 +111,7 @@ export class Replication<Source extends Elections = Elections> {
       // With SYNC_FLUSH, send only synced bytes. Otherwise a slave could be ahead after a power cut,
       // and would refuse to follow.
       sendableEnd: () => (this.elections.isSync ? this.#storedEnd : store.writtenEnd),
-      // If no copies are required, any replica may be elected as it is, so none may be held back.
+      // If no copies are required, a lagging replica may be elected, so all must get the log at once.
       quorumEnd: () => (this.requiredCopies > 0 ? this.#replicatedEnd : 0),
       admit: (replicaId) => this.#admit(replicaId),
       onReport: () => this.#onReport(),
@@ -121,7 +121,7 @@ export class Replication<Source extends Elections = Elections> {
     if (store.facts().lacksStart || hasNoRecord) this.follower.noteLostTables();
     this.client = this.createClient();
     this.elections = new Kind(this);
-    // Save the boot id only here. Saved earlier, it would hide a power cut from the elections.
+    // This saves the new boot id. Saved any earlier, the id would hide a power cut from the elections.
     this.state.note({});
   }
 
@@ -165,7 +165,8 @@ export class Replication<Source extends Elections = Elections> {
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
-    // Reset it: this broker may cut its log and copy records that its former master never confirmed.
+    // Reset the offset: this broker may cut its log and copy records that its former master never
+    // confirmed.
     follower.confirmedByMaster = 0;
     runtime.log.info('This broker leads a standby', {
       masterEpoch: epoch,
@@ -232,12 +233,10 @@ export class Replication<Source extends Elections = Elections> {
     return votes > 0 ? inSyncMin : 0;
   }
 
-  /** See `Facts`. */
   get promisedEnd(): number {
     return this.requiredCopies > 0 ? Math.max(this.store.confirmOffset, this.acknowledgedEnd) : 0;
   }
 
-  /** The confirm offset by the quorum rule. */
   readonly findConfirmed = (): number => Math.min(this.#confirmLimit, this.#storedEnd);
 
   /** Returns the log offset up to which senders may be answered. The caller must answer all of them. */
@@ -321,7 +320,7 @@ export class Replication<Source extends Elections = Elections> {
       store.confirm();
     },
     becomeSlave: (_, { admission, role }) => {
-      // Reset the in-sync check, because a slave refuses messages for its role instead.
+      // Switch off the in-sync check: a slave refuses messages because of its role.
       admission.inSync(1, 1);
       if (!role.isMaster) this.replicas.stop();
       role.become(this.ownId);
@@ -428,7 +427,7 @@ export class Replication<Source extends Elections = Elections> {
     }
   }
 
-  /** Whether a replica that has accepted the history may copy the log; see `formerRank`. */
+  /** Whether a replica that has accepted the epochs may copy the log; see `ReplicaState.formerRank`. */
   #admit(replicaId: number): boolean {
     const { clock, log } = this.runtime;
     const { requiredCopies, state } = this;

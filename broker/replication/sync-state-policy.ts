@@ -12,7 +12,6 @@ import type { Facts } from './core-events.ts';
 const JOINING_LAG_MS = 250;
 
 export interface WantedSet {
-  /** The members that the set should have. */
   readonly members: readonly number[];
   /**
    * Replicas that follow closely but are not members yet, including those that may join now.
@@ -47,15 +46,17 @@ export class SyncStateSetPolicy {
     return wanted;
   }
 
-  /** Returns a time. A replica follows closely if it has all that was written up to that time. */
+  /**
+   * Returns the time up to which a replica must have all written records to count as following closely.
+   */
   #findNearMs({ nowMs, quorum }: Facts): number {
     const mayLag = quorum.toleratesLag === true || quorum.electable === 'majority';
     return Math.min(this.#marks.at(-1)?.nowMs ?? nowMs, mayLag ? nowMs - JOINING_LAG_MS : nowMs);
   }
 
   /**
-   * Updates `#caughtUpMs`. A member may be several checks behind under load. For other replicas, only
-   * marks from `nearMs` on count.
+   * Updates `#caughtUpMs`. Under load, a member may be several checks behind, so all `#marks` count for
+   * members. For other replicas, only marks from `nearMs` on count.
    */
   #noteProgress(members: readonly number[], facts: Facts, nearMs: number, lagMsMax: number) {
     const { log, nowMs, replicas } = facts;

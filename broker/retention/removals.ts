@@ -4,8 +4,8 @@
  * broker removes its files when that record is confirmed.
  *
  * A master removes files without waiting if it needs room, or if a full replica may delay the record.
- * So a replica may get no record, as also from an older version. It then asks where the master's log
- * begins.
+ * Then a replica may get no record. A master of an older version writes none either. In both cases, the
+ * replica asks where the master's log begins.
  */
 import type { RemovalsEntry } from '../../protocol/bodies/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
@@ -27,7 +27,7 @@ export interface RemovalsParts {
   readonly hasJournal: () => boolean;
 }
 
-/** This class is also a table of the journal, with one key. */
+/** The metadata journal replicates this state as a table with one entry (`KEY`). */
 export class Removals {
   readonly #parts: RemovalsParts;
   readonly changes = new Changes();
@@ -54,7 +54,7 @@ export class Removals {
     return [KEY];
   }
 
-  /** The journal appends the result at once. */
+  /** The journal appends the returned entry at once, so the entry counts as appended. */
   entryOf(): RemovalsEntry {
     const { appendedEnd, expiry } = this.#parts.store;
     this.#noteAppended({ logStart: this.#decided, at: appendedEnd });

@@ -26,7 +26,6 @@ export function requireGroup(groups: SubscriptionGroups, name: string): Subscrip
   throw new Failure('GroupNotFound', `subscription group not exist, ${name} ${FAQ}`);
 }
 
-/** The maximum number of retries: the client's limit, or else the group's. */
 export function retriesMax(
   { retryMaxTimes }: SubscriptionGroupConfig,
   { version }: Command,

@@ -20,7 +20,7 @@ export class ReplicaState {
   saved: Saved;
   readonly #store: Store;
   readonly #write: (saved: Saved, isDurable?: boolean) => void;
-  /** The JSON that this process saved last; empty unless the disk has exactly that state. */
+  /** The JSON that this process saved last; empty if the disk may have a different state. */
   #durable = '';
   /** Whether this process has caught up with all records that its group had confirmed. */
   hasCaughtUp = false;
@@ -72,16 +72,17 @@ export class ReplicaState {
   }
 
   /**
-   * The rank that this log keeps until enough replicas for a send have accepted it; by then the
-   * controllers have compared the logs. Controllers that lost their data may elect from too few
-   * brokers. If they lose their data again, the new epochs must not rank this log above a complete log.
+   * The rank that this log had before its election by controllers that had lost their data. Such
+   * controllers may elect from too few brokers. If they lose their data again, the new epochs must not
+   * rank this log above a complete log. So the log keeps this rank until enough replicas for a send
+   * have accepted the log. By then, the controllers have compared the logs.
    */
   get formerRank(): Rank | undefined {
     const { lone } = this.saved;
     return lone?.lastEpoch === this.epochs.last?.epoch ? lone : undefined;
   }
 
-  /** Call it before this broker begins an epoch as the master. Throws `DiskError`. */
+  /** Call this before this broker begins an epoch as the master. Throws `DiskError`. */
   keepFormerRank(lastEpoch: number): void {
     const hasSkipped = lastEpoch > (this.epochs.last?.epoch ?? lastEpoch) + UNKNOWN_EPOCHS;
     const before = this.formerRank ?? (hasSkipped ? this.rank : undefined);

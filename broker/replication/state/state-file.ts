@@ -49,13 +49,15 @@ export interface Saved {
   /** The site that `generation` belongs to, and the site that last answered at `otherSiteAddr`. */
   readonly siteName?: string | undefined;
   readonly otherSiteName?: string | undefined;
-  /** From here on, for configured roles: the last start at which the log may have lost its end. */
+  /**
+   * This and the rest are for configured roles. The last start at which the log may have lost its end.
+   */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for this slave. */
   readonly origin?: 'async' | 'sync' | undefined;
   /** The end of the log when a person made this slave the master. */
   readonly promotedAt?: number | undefined;
-  /** Log offset up to which this master acknowledged what a slave had too. Up to a second behind. */
+  /** Log offset up to which messages were acknowledged and a slave had them. May lag by a second. */
   readonly acknowledgedEnd?: number | undefined;
 }
 
@@ -97,7 +99,7 @@ export function loadState(disk: Disk, folder: string, log: Log): Saved {
   }
   if (saved !== undefined) return all;
   log.warn('gantry-replica is damaged: this log counts as incomplete');
-  // Claim missing tables only if the marker does: a log without tables loses even to a shorter log.
+  // Claim missing tables only if a marker says so: a log without tables loses even to a shorter log.
   return { ...all, ...WORST, lack: all.lack === 'tables' ? 'tables' : 'restored' };
 }
 
@@ -128,7 +130,8 @@ function saveMarkers(disk: Disk, folder: string, { exit, lack, lone, stoppedAt }
     if (readText(disk, path) === text) continue;
     if (text !== '' && findDiskError(() => replaceFile(disk, path, text)) === undefined) continue;
     if (!disk.exists(path)) continue;
-    // Empty the file, which works on a full disk. A removal finishes later, and could hit a new marker.
+    // Empty the marker first, which works on a full disk. Markers that are still in use are not
+    // removed, because a removal finishes later and could delete a new marker.
     withFile(disk, path, (file) => {
       file.resize(0);
       file.syncNow();

@@ -58,7 +58,7 @@ export interface SendBackParts {
   readonly metadata: SavedTables;
   readonly metrics: BrokerMeter;
   readonly admission: Pick<Admission, 'requireOnline'>;
-  /** Port to `pop/`: the groups that own a retry topic. */
+  /** Tells which POP groups own a retry topic. Implemented in `pop/`. */
   readonly retryOwners: {
     of(retries: string): readonly string[];
     isOnlyOwner(retries: string, group: string): boolean;
@@ -150,7 +150,6 @@ function appendCopy(
     const remark = `the broker[${config.brokerIP1}] sending message is forbidden`;
     throw new Failure('NoPermission', remark);
   }
-  // The group has retries switched off.
   if (group.retryQueueNums <= 0) return 'noCopy';
   const retries = requireRetryTopic(topics, header, group.retryQueueNums);
   const record = findRecord(store, header, tiered);
@@ -167,7 +166,7 @@ function appendCopy(
     ? { delayLevel: 0 }
     : delayOf(config, group, header.delayLevel, message.reconsumeTimes);
   requireOwner(parts, target.topic.name, header.group);
-  // After a refusal, the consumer keeps the message and tries again.
+  // A refusal loses nothing: the consumer keeps the message and tries again.
   quotas.requireCredit(target.topic, userName);
   const firstTopic = storeCopy(parts, message, target, { ...delay, group: header.group });
   quotas.count(
@@ -203,7 +202,7 @@ function findKept(
   store: SendBackParts['store'],
   { group, offset, originTopic = '' }: SendBack['header'],
 ): DecodedRecord | 'replaced' | undefined {
-  // Skip other namespaces: the Java client omits the namespace, so the name may be another topic's.
+  // Skip other namespaces. The Java client omits the namespace, so the name could mean another topic.
   if (!originTopic.startsWith(group.slice(0, group.indexOf('%') + 1))) return undefined;
   const found = store.findKept(originTopic, offset);
   return typeof found === 'object' ? decodeRecord(found) : found;
@@ -223,7 +222,6 @@ function delayOf(
   return { delayLevel: 0, delayMs: Math.min(delayMs, config.timerMaxDelaySec * 1000) };
 }
 
-/** Within a batch, the message is found by its unique key. */
 function messageIn(record: DecodedRecord, key: string | undefined): DecodedRecord | undefined {
   const messages = messagesIn(record);
   if (messages.length === 1) return messages[0];

@@ -1,7 +1,4 @@
-/**
- * The client's address in the format of records. It is computed once per connection, not per
- * message.
- */
+/** The client's address in the format of records. It is computed once per connection. */
 import { type Host, parseIp } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Append } from '../../store/mod.ts';

@@ -57,7 +57,7 @@ export function destinationOf(
   return parts.timerTopic.route(target, properties) ?? parts.delayTopic.route(target, properties);
 }
 
-/** The handle with which a producer can recall a message from the slot that begins at `outMs`. */
+/** Returns the handle with which a producer can recall a message. Its timer slot begins at `outMs`. */
 export function recallHandleOf(
   { config }: DestinationParts,
   topic: Topic,

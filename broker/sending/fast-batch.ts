@@ -23,10 +23,7 @@ import { FEATURE_NAMES } from './reserved-properties.ts';
 import { appendItem, appendRest, requireStorable } from './send-batch.ts';
 import { takeUniqueKey } from './send-request.ts';
 
-/**
- * Maximum size of a batch's records. A larger batch takes the slow path, where costly requests take
- * turns with the requests of other clients.
- */
+/** Maximum size of a batch's records. Larger batches take the slow path, which shares time fairly. */
 const RECORDS_BYTES_MAX = 512 * 1024;
 /** Maximum size of the properties in the header, which are added to every message. */
 const SHARED_BYTES_MAX = 1024;
@@ -84,7 +81,6 @@ function measure(parts: SendParts, item: BatchCursor, extra: Buffer, topic: Topi
 }
 
 class SharedProperties {
-  /** Whether the last batch has a unique key of its own. */
   hasKey = false;
   readonly #list = new PropertyList();
   readonly #memory = Buffer.allocUnsafeSlow(2 * SHARED_BYTES_MAX);

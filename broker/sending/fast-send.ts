@@ -112,10 +112,7 @@ export function fastSend(parts: SendParts): FastHandler {
   };
 }
 
-/**
- * Fills the intake's input from the frame, and returns the topic. Returns undefined if the broker, the
- * request or the topic needs the slow path.
- */
+/** Fills the intake's input from the frame. Returns the topic; undefined if the slow path is needed. */
 export function readPlainSend(
   parts: SendParts,
   scan: HeaderScan,
@@ -159,7 +156,7 @@ function acknowledge(
   }
 }
 
-/** Reads the properties into the list. Returns 'reserved', like an append that finds a reserved one. */
+/** Fills `properties`. Returns 'reserved', as an append does if it finds a reserved property. */
 function readProperties(input: Append, properties: PropertyList): 'reserved' {
   const { propertiesStart: start, propertiesEnd: end } = input;
   if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);
@@ -206,7 +203,7 @@ function appendElsewhere(
   return destination;
 }
 
-/** Undefined if the slow path must look for a duplicate, or tell why the message is refused. */
+/** Returns undefined if the slow path must look for a duplicate, or explain a refusal. */
 function findDestination(
   parts: SendParts,
   topic: Topic,
@@ -247,7 +244,7 @@ function fillNumbers(input: Append, scan: HeaderScan, buffer: Buffer, queuesMax:
   const sysFlag = valueOf(scan, buffer, SYS_FLAGS);
   const bornTimestamp = valueOf(scan, buffer, BORN_TIMESTAMP);
   const flag = valueOf(scan, buffer, FLAG);
-  // Written so that NaN is refused too.
+  // The condition is negated, so that NaN is refused too.
   if (!(queueId >= 0 && queueId < queuesMax)) return false;
   if (!isInt32(sysFlag) || (sysFlag & ~KNOWN_FLAGS) !== 0) return false;
   if (Number.isNaN(bornTimestamp) || !isInt32(flag)) return false;

@@ -8,7 +8,7 @@ import type { Target } from '../delays/delay-topic.ts';
 /** A message has only one type. These properties take precedence over a priority. */
 const OTHER_TYPES = [...DELAY_PROPERTIES, PROPERTY.SHARDING_KEY];
 
-/** Chooses the queue by priority. If the message has another type, removes its priority instead. */
+/** Chooses the queue by priority. If the message also has another type, removes the priority instead. */
 export function routeByPriority(target: Target, properties: PropertyList): Target {
   const priority = priorityOf(properties);
   if (priority === undefined) return target;

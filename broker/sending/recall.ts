@@ -129,7 +129,7 @@ function storeRecall(
   const { userName } = request.connection;
   const topic = parts.topics.find(handle.topic);
   parts.quotas.requireCredit(topic, userName);
-  // `isRecalled` looks for the second record, so a retry after a failure stores both records.
+  // `isRecalled` looks only for the second record. So if that one is not stored, a retry stores both.
   storeMarker(parts, request, handle, [
     [PROPERTY.TIMER_DELETE_UNIQUE_KEY, handle.uniqueKey],
     [PROPERTY.RECALL_REPEATED, 'true'],
@@ -140,7 +140,7 @@ function storeRecall(
   parts.quotas.count(topic, userName, 1, bytes);
 }
 
-/** Returns the size of the marker's properties. */
+/** Stores one format of the recall. Returns the size of its properties. */
 function storeMarker(
   parts: RecallParts,
   { connection, header }: Request<Table, 'RECALL_MESSAGE'>,

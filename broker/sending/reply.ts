@@ -67,7 +67,7 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   };
 }
 
-/** Sends the reply to the client; the client's response becomes the answer. */
+/** Sends the reply to the waiting client. Returns an error code and a remark if that fails. */
 async function push(parts: ReplyParts, { header, body, connection }: ReplyRequest) {
   const { producers, clock, address } = parts;
   const properties = parseProperties(header.properties ?? '');
@@ -114,7 +114,7 @@ async function push(parts: ReplyParts, { header, body, connection }: ReplyReques
   }
 }
 
-/** Stores the reply. A failure here does not matter if the reply was delivered. */
+/** Stores the reply, or returns undefined. A failure does not matter if the reply was delivered. */
 async function store(parts: ReplyParts, request: ReplyRequest, topic: Topic, userName: string) {
   const { intake, answer, metadata } = parts;
   const { header, body, connection } = request;

@@ -2,7 +2,7 @@
 import { Failure, PROPERTY } from '../../protocol/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 
-/** Throws if a compacted topic gets a message without a key. The remark begins with RocketMQ's text. */
+/** Call this only for a compacted topic. The remark begins with RocketMQ's text. */
 export function requireKey(
   topic: Topic,
   properties: { get(name: string): string | undefined },

@@ -1,6 +1,6 @@
 /**
- * Properties that ask the broker for more than storing the message. The store does not take such a
- * message before `destination.ts` has evaluated them.
+ * Properties that ask the broker for more than storing the message. The store refuses a message with
+ * one of these properties until `destination.ts` has evaluated them.
  */
 import {
   DELAY_PROPERTIES,
@@ -30,10 +30,7 @@ export const featureProperties: PropertyNames = new PropertyNames([
   PROPERTY.SENDER_TENANT,
 ]);
 
-/**
- * Throws if a message says that it is a batch but lacks the system flag of a batch: consumers would
- * mistake it for a plain message.
- */
+/** Throws if a plain message has the batch property `INNER_NUM`, which would mislead consumers. */
 export function requireNoBatch(properties: PropertyLookup): void {
   const count = properties.get(PROPERTY.INNER_NUM);
   if (count === undefined) return;

@@ -115,10 +115,7 @@ export function appendItem(parts: SendParts, topic: Topic, item: BatchCursor): A
   return parts.intake.append(topic);
 }
 
-/**
- * Appends the messages after `item`, and adds them to `logOffsets`. If one cannot be stored, the
- * whole batch is removed.
- */
+/** Appends the messages after `item` and fills `logOffsets`. If one fails, removes the whole batch. */
 export function appendRest(
   parts: SendParts,
   topic: Topic,
@@ -164,7 +161,8 @@ function requireBatchTopic(topic: Topic): void {
   if (isRetryTopic(topic.name)) {
     throw new Failure('IllegalMessage', `batch request does not support retry group ${topic.name}`);
   }
-  // Refuse this: inside a whole batch, messages would not get the properties that the broker adds.
+  // A batch stored as one record is refused here: its messages would lack the broker's added
+  // properties.
   if (isDeadLetterTopic(topic.name) && topic.stored.hasBatches) {
     throw new Failure('IllegalMessage', 'Cannot store the batch: send dead letters one by one');
   }
@@ -173,9 +171,7 @@ function requireBatchTopic(topic: Topic): void {
   }
 }
 
-/**
- * Checks all messages before the first is stored. Returns an upper limit of the size of their records.
- */
+/** Checks all messages before any is stored. Returns an upper limit of the size of their records. */
 export function requireStorable(
   parts: SendParts,
   item: BatchCursor,
@@ -229,7 +225,6 @@ function requireBatchable(parts: SendParts, properties: Properties): void {
   throw new Failure('IllegalMessage', 'Cannot store the batch: a batch cannot be delayed');
 }
 
-/** Throws if the records cannot be written together. */
 function requireRoom(bytes: number): void {
   if (bytes <= STAGED_BYTES_MAX) return;
   throw new Failure(

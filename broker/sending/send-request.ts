@@ -1,7 +1,4 @@
-/**
- * Shared by all slow paths of sending: the parts that they need, and how they fill the store's
- * input.
- */
+/** Shared by all slow paths of sending: their dependencies, and how they fill the store's input. */
 
 import {
   type brokerRequests,
@@ -59,7 +56,7 @@ export function fillRequest(
     queueId: destination.queueId,
     properties: destination.properties,
     flag: header.flag,
-    // A half message is stored like any other message.
+    // Clear the transaction bits: a half message is stored like any other message.
     sysFlag:
       (header.sysFlag & ~SYS_FLAG.transactionMask) | (hasSeveralTags ? SYS_FLAG.multiTags : 0),
     bornTimestamp: header.bornTimestamp,
@@ -74,10 +71,12 @@ export function fillRequest(
 }
 
 /**
- * Returns the properties that the broker adds. Consumers may send to their retry topic and name any
- * origin topic, so one marker tells a resend of dead letters not to trust that origin. Outside the
- * sender's own topics, a second marker names the sender's tenant. Both markers come last, so they
- * replace a client's values. These messages never take the fast paths.
+ * Returns the properties that the broker adds. There may be two markers among them:
+ * - `ORIGIN_UNCHECKED`: a consumer that sends to its retry topic can name any origin topic. The marker
+ *   tells a resend of dead letters not to trust that origin.
+ * - `SENDER_TENANT` names the sender's tenant, if the topic does not belong to that tenant.
+ *
+ * The markers come last, so they replace a client's values. Marked messages never take a fast path.
  */
 export function addedPropertiesOf(
   parts: SendParts,

@@ -39,7 +39,7 @@ function anyLedQueue(mapping: TopicQueueMappingDetail, random: Random): number |
   return led.length === 0 ? undefined : led[random.below(led.length)];
 }
 
-/** -1 while the offsets of the logical queue are not yet known, as in RocketMQ. */
+/** Returns the offset for the answer. As in RocketMQ, it is -1 while the part has no first offset. */
 export function reportedOffset({ part }: SendTarget, offset: QueueOffset): QueueOffset {
   if (part === undefined) return offset;
   return queueOffset(hasOffsets(part) ? logicalOffset(part, offset) : -1);

@@ -91,7 +91,7 @@ function send(
   const { hold } = parts.admission;
   if (hold !== undefined) {
     return hold.then(() => {
-      // A send waits for replicas only once, so that its client has time to try another group.
+      // Refuse now instead of waiting for replicas again, so the client has time to try another group.
       parts.admission.requireReplicas();
       return sendAfterWait(parts, request, hasWaited);
     });
@@ -118,7 +118,6 @@ function send(
   return NO_ANSWER;
 }
 
-/** Whether the client says with a flag that the body is a batch. */
 function isWholeBatch({ header }: SendRequest, topic: Topic): boolean {
   if ((header.sysFlag & SYS_FLAG.innerBatch) === 0) return false;
   if (topic.stored.hasBatches) return true;
@@ -188,8 +187,7 @@ function sendOne(
   const isDead = isRetryTopic(topic.name) && isDeadLetterTopic(destination.topic.name);
   if (isDead) countDeadLetter(parts.metrics, groupOf(topic), topic.name);
   if (isOneway(command)) return;
-  // The answer contains the message's real queue, even if the message first waits in the delay
-  // topic.
+  // The answer names the message's real queue, even if the message first waits in the delay topic.
   const isInOwnQueue = destination.topic === topic && target.part === undefined;
   if (!isInOwnQueue) intake.input.queueId = target.reportedQueueId;
   intake.output.queueOffset = reportedOffset(target, intake.output.queueOffset);
@@ -307,8 +305,7 @@ function groupOf({ name }: Topic): string {
 
 function isDead(parts: SlowSendParts, { header, command }: SendRequest, group: string): boolean {
   const timesMax = retriesMax(requireGroup(parts.groups, group), command, header.maxReconsumeTimes);
-  // A group with queue locks consumes in order, and its clients have already done all retries
-  // themselves.
+  // A group with queue locks consumes in order, and its clients have already done all retries.
   return (header.reconsumeTimes ?? 0) > timesMax || parts.locks.holds(group);
 }
 

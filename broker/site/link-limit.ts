@@ -30,7 +30,6 @@ export class LinkLimit {
     return this.#excessBytes > 0;
   }
 
-  /** Time until the limit should be checked again. */
   get checkMs(): number {
     const ms = this.isExceeded ? Math.ceil(this.#excessBytes / this.#bytesPerMs) : 0;
     return Math.max(CHECK_MS.min, Math.min(ms, CHECK_MS.max));

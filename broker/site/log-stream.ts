@@ -19,11 +19,11 @@ import { LinkLimit } from './link-limit.ts';
 
 /** Maximum number of copied bytes that the standby's replicas have not confirmed yet. */
 const UNCONFIRMED_BYTES_MAX = 16 * 1024 * 1024;
-/** The timeout of requests that need none, because heartbeats watch the connection. */
+/** Timeout for requests that need no timeout, because heartbeats detect a dead connection. */
 export const UNLIMITED_MS = 2 ** 31 - 1;
 /**
- * Time between repeated requests that keep a copy alive. After each request, the primary keeps its
- * compacted queues and its log unchanged for 20 s.
+ * Time between reminders: requests that tell the primary that a copy is still running. After each
+ * request, the primary keeps its compacted queues and its log unchanged for 20 s.
  */
 const REMINDER_MS = 5000;
 
@@ -60,7 +60,7 @@ export class LogStream implements SitePath {
 
   readonly fetchCompacted: SitePath['fetchCompacted'] = async (ask, header, requireWanted) => {
     const { config, runtime } = this.#replication;
-    // The reminder asks for no records. If it times out in total silence, the connection is closed.
+    // A reminder asks for no records. If it times out and no bytes arrive, the connection is closed.
     const reminder = { topic: '', ...header, offset: Number.MAX_SAFE_INTEGER };
     const remind = (): void => void ask(reminder, config.haHousekeepingInterval).catch(reasonOf);
     const timer = runtime.clock.every(REMINDER_MS, remind);

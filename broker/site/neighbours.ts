@@ -33,7 +33,7 @@ export class Neighbours {
     return this.#parts.nameServers.isConfigured ? this.#last : { generation: 0, statuses: [] };
   }
 
-  /** Call it often while `last` is needed. */
+  /** Call this often while `last` is needed. */
   keepCurrent(): void {
     const { nameServers, replication } = this.#parts;
     const { clock, internalErrors } = replication.runtime;

@@ -7,7 +7,7 @@ import { reasonOf } from '../replication/link.ts';
 
 /** Answers older than this are ignored. The time allows for a TLS handshake between continents. */
 const ANSWER_MS = 3000;
-/** How often all addresses are asked while the elected broker's answer stays the same. */
+/** How often all addresses are asked. In between, only the elected broker is asked, if it answers. */
 const ASK_ALL_MS = 1000;
 
 export interface Contact {
@@ -45,7 +45,8 @@ export class OtherSite {
       .filter(({ askedMs }) => askedMs > oldestMs);
     const epoch = Math.max(...answers.map(({ report }) => report.epoch));
     const elected = answers.filter(({ report }) => report.isElected && report.epoch === epoch);
-    // Keep the last address: several may lead to the same broker, and a change interrupts the copy.
+    // Prefer the previous address: several may lead to the same broker, and a change interrupts the
+    // copy.
     return elected.find(({ address }) => address === this.last?.address) ?? elected[0];
   }
 
@@ -93,7 +94,7 @@ export class OtherSite {
       this.last = this.contact ?? this.last;
     } catch (error) {
       this.#results.set(key, reasonOf(error));
-      // An old DNS record may have led to another broker.
+      // Disconnect, because an old DNS record may have led to another broker.
       if (error instanceof RemoteRefusal) client.disconnect(address);
     } finally {
       this.#asking.delete(key);

@@ -16,7 +16,7 @@ import type { Replication } from '../replication/replication.ts';
 import { findDiskError } from '../replication/state/reserve-file.ts';
 import { findMessage } from '../storing/store-message.ts';
 
-/** Time between marks (about 130 bytes each). `idle` marks serve a standby that has restarted. */
+/** Time between marks (about 130 bytes each). A restarted standby needs the rare `idle` marks. */
 const MARK_MS = { busy: 150, withoutControllers: 1000, idle: 600_000 };
 
 export class RecoveryPoint {
@@ -35,7 +35,7 @@ export class RecoveryPoint {
     this.#replication = replication;
   }
 
-  /** Takes each report of the other site's elected broker, any number of times. */
+  /** Takes a report of the other site's elected broker. A report that was already seen is ignored. */
   note(peer: SiteReport): void {
     if (this.#seen.has(peer)) return;
     const { journal, runtime } = this.#replication;
@@ -63,7 +63,6 @@ export class RecoveryPoint {
     this.#mark = { ms, logEnd: store.appendedEnd };
   }
 
-  /** See `SiteReport`. */
   get idleAtMs(): number | undefined {
     const { role, runtime } = this.#replication;
     if (!role.isMaster || !this.#isIdle || this.#electedMs <= this.#mark.ms) return undefined;

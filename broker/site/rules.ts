@@ -24,7 +24,6 @@ export interface OwnSite extends Log {
   readonly pairing: 'none' | 'new' | 'paired';
 }
 
-/** The other groups of this site. */
 export interface OtherGroups {
   /** The highest generation among the groups, including groups that are down. */
   readonly generation: number;
@@ -135,13 +134,13 @@ function takeTurn(own: OwnSite, peer: PeerSite): Decision {
 
 /** Decides the case in which the other site has the lower generation. */
 function decideAbove(own: OwnSite, peer: PeerSite): Decision {
-  // A restarted primary waits until the other site has yielded: this report may be from a former master.
+  // A restarted primary waits until the other site has yielded: `peer` may be a former master's report.
   if (own.isPrimary) return decideAlone(own, 'idle');
   if (!peer.isServing) return wait('idle');
   return peer.epoch >= own.logEpoch ? { action: 'copy' } : wait('olderLog');
 }
 
-/** A log that has lost its epochs is compared by its length. */
+/** Whether `own` is behind `peer`. If a log has lost its epochs, only the lengths are compared. */
 function isBehind(own: Log, peer: Log): boolean {
   const byEpoch = Math.min(own.logEpoch, peer.logEpoch) < 0 ? 0 : peer.logEpoch - own.logEpoch;
   return (byEpoch || peer.logEnd - own.logEnd) > 0;

@@ -73,7 +73,8 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
     // Answer the senders first, because a former master refuses senders that still wait.
     journal().flush();
     const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
-    // Let the standby copy the rest now. The election ends the link, and a new one takes 8 round trips.
+    // Let the standby copy the rest now. The election ends the link, and a new link takes 8 round
+    // trips.
     const heldEnd = store.appendedEnd;
     const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
     await site.waitUntil(ANSWERS_MS, isCopied);
@@ -97,7 +98,7 @@ async function promote(parts: SiteParts, generation: number): Promise<void> {
   const { core, journal, role } = replication;
   const site = requireElected(parts, 'promote this site', generation);
   if (!role.isMaster) await site.promote();
-  // If its copy is incomplete, the broker first looks for a replica that has more.
+  // If this broker's log is incomplete, it first looks for a replica that has more.
   if (core.isFeeding && !core.isAtStandby) return;
   if (!role.isMaster) refuse('promote this site', 'its controllers have not elected this broker');
   journal().appendEmpty();

@@ -31,8 +31,8 @@ import {
 import type { Surroundings } from './surroundings.ts';
 
 /**
- * How often the other site is asked. Replicas ask too, because the next master must know that there is
- * a standby or a newer primary.
+ * How often a broker asks the other site. Replicas ask too, because the next master must know that
+ * there is a standby or a newer primary.
  */
 const ASK_MS = { elected: 200, replica: 2000 };
 /** A problem is logged only after this time, so that a normal switchover causes no warning. */
@@ -103,13 +103,15 @@ export class Site {
     return this.#replication.state.saved.siteName;
   }
 
-  /** The lowest epoch to ask for in heartbeats. It is saved, in case the controllers lose their data. */
+  /**
+   * The lowest epoch to ask for in heartbeats. Its generation is saved, as controllers may lose data.
+   */
   get minEpoch(): number | undefined {
     const saved = firstEpochOf(this.#replication.state.saved.generation ?? 0);
     return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
   }
 
-  /** How a broker at either site reaches the primary's master, unless it is that master. */
+  /** How to reach the primary's master from either site. Not for use on that master itself. */
   get pathToPrimary() {
     const { follower, role } = this.#replication;
     const address = role.isStandby ? this.other.contact?.address : follower.master;
@@ -119,8 +121,8 @@ export class Site {
   get report(): SiteReport {
     const { config, core, role, runtime, store } = this.#replication;
     const { epoch, isPrimary, logEnd, logEpoch } = this.#ownIn(core.epoch);
-    // Whether the other site wrote last: the sites have alternate generations. A former primary's own
-    // records say nothing about how current it is.
+    // Whether the other site wrote last: generations alternate between the sites. A former primary's
+    // own records do not show how current its log is.
     const isOthers = logEpoch >= 0 && (generationOf(epoch) - generationOf(logEpoch)) % 2 === 1;
     const isCopy = isOthers && !isPrimary;
     const completeUntilMs = isCopy ? this.recoveryPoint.findMs() : undefined;
@@ -203,7 +205,7 @@ export class Site {
     if (this.request === undefined) this.recoveryPoint.mark();
   }
 
-  /** Call it often, and after each election. */
+  /** Call this often, and after each election. */
   tick(): void {
     const { core, role } = this.#replication;
     const own = this.isUsed ? this.#ownIn(core.epoch) : undefined;
@@ -219,7 +221,9 @@ export class Site {
     this.surroundings?.tick();
   }
 
-  /** Resets the generation if the disk was copied from the other site, or the primary is unpaired. */
+  /**
+   * Resets the generation if the disk was copied from the other site, or this primary has no site now.
+   */
   #claimStore(): void {
     const { config, state } = this.#replication;
     const siteName = config.siteName || (this.isUsed ? this.name : undefined);
@@ -309,7 +313,7 @@ export class Site {
     return this.surroundings?.neighbours;
   }
 
-  /** Draws the conclusions that do not depend on this broker's own log. */
+  /** Notes what the other site's report means for the recovery point and for this site's generation. */
   #learnFrom(peer: SiteReport): void {
     this.recoveryPoint.note(peer);
     const { epoch } = this.#replication.core;
@@ -353,7 +357,7 @@ export class Site {
 
   #copyFrom(contact: Contact | undefined): void {
     const { core, follower, ownId } = this.#replication;
-    // Raise the epoch first. Controllers that see a later epoch in a log think they are outdated.
+    // Raise our epoch first. Controllers that see a later epoch in a log consider themselves outdated.
     const { address, report } = contact ?? {};
     if (report && report.logEpoch > core.epoch) this.#wantedEpoch = report.logEpoch + 1;
     const copying = address ? `${core.epoch} ${report?.epoch} ${formatAddress(address)}` : '';

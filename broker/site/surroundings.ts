@@ -64,7 +64,6 @@ interface SurroundingParts extends NeighbourParts {
 }
 
 export class Surroundings {
-  /** For the registration with name servers. */
   fields: SiteFields = {};
   readonly neighbours: Neighbours;
   readonly #parts: SurroundingParts;
@@ -122,7 +121,7 @@ export class Surroundings {
     ];
   }
 
-  /** Call it often, and after each election. */
+  /** Call this often, and after each election. */
   tick(): void {
     const { config, onFields, replication } = this.#parts;
     if (config.otherSiteAddr.length === 0 && this.fields.otherSiteAddr === undefined) return;
@@ -152,8 +151,8 @@ export class Surroundings {
   }
 
   /**
-   * Whether the other site serves, or probably does. A wrong guess is harmless: this site serves
-   * nobody, and a standby refuses clients.
+   * Whether the other site serves, or probably does. A wrong guess is harmless: this site serves nobody
+   * anyway, and the other site refuses clients if it is a standby.
    */
   get #isServedThere(): boolean {
     const { core, epochs, role } = this.#parts.replication;

@@ -107,7 +107,7 @@ export class LateMessages {
     }
   }
 
-  /** The physical queues of this broker that are no longer the newest part of their queue. */
+  /** The physical queues of this broker that are no longer the newest part of their logical queue. */
   *#movedQueues({ topic: name, bname, hostedQueues }: TopicQueueMappingDetail) {
     const topic = this.#parts.topics.find(name);
     if (topic === undefined) return;

@@ -91,12 +91,11 @@ export function hasOffsets({ logicOffset }: QueuePart): boolean {
   return logicOffset >= 0;
 }
 
-/** The offset in the logical queue of the message at `offset` of the part. */
 export function logicalOffset({ logicOffset, startOffset }: QueuePart, offset: number): number {
   return logicOffset + Math.max(0, offset - startOffset);
 }
 
-/** The reverse of `logicalOffset`. An offset before the part gives a negative result. */
+/** The reverse of `logicalOffset`. An offset before the part gives a result below `startOffset`. */
 export function physicalOffset({ logicOffset, startOffset }: QueuePart, offset: number): number {
   return offset - logicOffset + startOffset;
 }

@@ -94,7 +94,7 @@ export class QueueRequests implements PhysicalQueues {
   ): Promise<{ readonly header?: unknown; readonly remark?: string | undefined }> {
     const { config, otherBrokers, ordinary } = this.#parts;
     const { topic } = this.#request.header;
-    // The compiler does not see that these are all fields of the request.
+    // The cast is needed, because the compiler does not see that the header has all required fields.
     const header = { ...fields, topic, queueId, bname, lo: false } as unknown as RequestHeader<
       Table,
       N

@@ -55,10 +55,7 @@ export type StoreResult = 'stored' | 'late' | 'lost';
 /** Called with the result instead of answering a connection. It must not append. */
 export type OnStoreResult = (result: StoreResult) => void;
 
-/**
- * The input of `push`. One object is reused for all sends, so that nothing is allocated per
- * message.
- */
+/** The input of `push`. All sends reuse one object, so that nothing is allocated per message. */
 export interface Stored extends Sent {
   /** Undefined if `special` is a callback. */
   connection: Answered | undefined;
@@ -75,7 +72,7 @@ export class Acknowledgements {
   readonly #parts: AcknowledgementParts;
   readonly #answer: SendAnswer;
   readonly #mask: number;
-  /** Slots are used in ascending order, so these three arrays get only as long as needed. */
+  /** These three arrays grow on demand, which works because slots are used in ascending order. */
   readonly #connections: (Answered | undefined)[] = [undefined];
   readonly #extras: Extra[] = [undefined];
   readonly #recallHandles: string[] = [''];
@@ -92,7 +89,6 @@ export class Acknowledgements {
   /** Number of special answers and batches since the last call of `#noteTimes`. */
   #special = 0;
 
-  /** `capacity` must be a power of two. */
   constructor(parts: AcknowledgementParts, capacity: number) {
     assert((capacity & (capacity - 1)) === 0, 'a capacity that is a power of two');
     this.#parts = parts;
@@ -209,7 +205,7 @@ export class Acknowledgements {
     this.#tail = kept;
   }
 
-  /** Answers all entries older than `sinceMs` with `code`: stored, but not safe in time. */
+  /** Answers all entries that came before `sinceMs` with `code`: they are stored, but not safe yet. */
   expire(sinceMs: number, code: number, remark?: string): void {
     while (this.#head < this.#tail) {
       const slot = this.#head & this.#mask;

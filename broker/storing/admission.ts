@@ -70,7 +70,6 @@ export class Admission {
     throw new Failure('ServiceNotAvailable', `Cannot store the message: ${AWAITS_SLAVES}`);
   }
 
-  /** Throws if too few replicas are in sync. */
   requireReplicas(): void {
     if (this.#lacksReplicas !== undefined) throw new Failure('InternalError', this.#lacksReplicas);
   }
@@ -93,7 +92,7 @@ export class Admission {
     this.#holdsUntilMs = this.#clock.monotonicMs() + ELECTED_MS;
   }
 
-  /** Sets the number of in-sync replicas. Messages are refused while it is below `min`. */
+  /** Sets the number of in-sync brokers, including the master. Below `min`, messages are refused. */
   inSync(replicas: number, min: number): void {
     const lacks =
       replicas >= min ? undefined : `in-sync replicas not enough: ${replicas} of ${min}`;
@@ -101,7 +100,7 @@ export class Admission {
     if (lacks === undefined) this.#endHold();
     else if (this.#lacksReplicas === undefined) this.#beginHold();
     this.#lacksReplicas = lacks;
-    // `require` sets it to true again.
+    // The next successful `require` opens the fast path again.
     this.isOpen = false;
   }
 

@@ -50,16 +50,15 @@ export interface IntakeParts {
   readonly answer: SendAnswer;
   readonly counts: SendCounts;
   readonly onAnswered: OnAnswered;
-  /** Whether answers can ever wait for more than the write: for the disk or for slaves. */
+  /** Whether a sender may ever have to wait for a sync or for slaves, not only for the write. */
   readonly waitsForSafety: boolean;
   /** The timeout of waiting sends, and the code that they are answered with when it expires. */
   readonly sendTimeout: () => SendTimeout;
-  /** Asks the server to run the end-of-turn work. */
   readonly schedule: () => void;
   /** For fair sharing: whether several tenants are active, and a callback that charges for a copy. */
   readonly isShared?: () => boolean;
   readonly onCopy?: (topic: string, bytes: number) => void;
-  /** Whether connections wait to be accepted. */
+  /** Whether new connections are waiting for the server to accept them. */
   readonly isAccepting?: (() => boolean) | undefined;
   readonly spans?: MessageSpans | undefined;
 }
@@ -69,14 +68,13 @@ export class Intake {
   readonly input: Append = new Append();
   readonly output: Appended = new Appended();
   readonly times: SendTimes = new SendTimes();
-  /** Undefined if tracing is off. */
   readonly spans: MessageSpans | undefined;
   /** Set by the journal. Tries to reopen a closed topic, and returns true if that worked at once. */
   reopen: (topic: string) => boolean = () => false;
   readonly #parts: IntakeParts;
   readonly #log: AppendStore;
   readonly #counts: SendCounts;
-  /** If no sender waits for more than the write, both rings are the same object. */
+  /** Senders that wait for the write, and for a sync or slaves. One object unless `waitsForSafety`. */
   readonly #written: Acknowledgements;
   readonly #safe: Acknowledgements;
   readonly #stored: Stored;
@@ -297,7 +295,7 @@ export class Intake {
     ring.push(stored, this.#turnMs);
   }
 
-  /** Answers the sends that are written. Sends that wait for the disk or slaves need `safeEnd`. */
+  /** Answers the sends up to `writtenEnd`. Those that wait for a sync or slaves: up to `safeEnd`. */
   release(writtenEnd: number, safeEnd: number): void {
     this.#isTurnOpen = false;
     const nowMs = this.waiting === 0 ? 0 : this.#parts.clock.monotonicMs();
@@ -308,10 +306,7 @@ export class Intake {
     this.#watchExpiry();
   }
 
-  /**
-   * Refuses the sends from `logOffset` on, because the log has lost their records. None of them was
-   * acknowledged.
-   */
+  /** Refuses the waiting sends from `logOffset` on, because the log has lost their records. */
   refuse(logOffset: number, remark: string = LOST): void {
     this.spans?.forgetFrom(logOffset, remark);
     this.#written.refuse(logOffset, remark);

@@ -45,7 +45,6 @@ export class MessageReader {
     return record?.queueOffset === offset && record.hasTopic(queue.topic.name) ? record : undefined;
   }
 
-  /** The messages of a queue from an offset on. */
   *from(queue: ConsumeQueue, first: number): Generator<RecordView> {
     for (let offset = Math.max(first, queue.minOffset); offset < queue.maxOffset; offset++) {
       const record = this.at(queue, offset);

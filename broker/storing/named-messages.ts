@@ -82,7 +82,9 @@ export class NamedMessages {
       : undefined;
   }
 
-  /** Loads the record from disk. Never rejects: after a disk error, `work` hits the same error again. */
+  /**
+   * Loads the record from disk. Never rejects: after a disk error, the handler gets the error itself.
+   */
   #loadCold(logOffset: number): Promise<unknown> | undefined {
     const { store } = this.#parts;
     const found = store.whenLoaded(() => store.findServedRecord(logOffset));

@@ -102,7 +102,6 @@ export class SendAnswer {
     };
   }
 
-  /** Maximum number of bytes that `encode` may write. */
   bytesMax({ batch, recallHandle }: Sent): number {
     const ids = batch === undefined ? 0 : batch.length * (this.#host.length + 17);
     return ANSWER_BYTES_MAX + recallHandle.length + ids;

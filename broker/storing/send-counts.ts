@@ -2,7 +2,6 @@
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 
-/** How a message came into its topic. */
 export type Arrival = 'plain' | 'sharded' | 'delayed';
 
 export class SendCounts {

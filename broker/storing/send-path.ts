@@ -26,7 +26,6 @@ export interface SendPathParts {
   readonly intake: Intake;
   /** Returns the log offset up to which messages have the configured durability. */
   readonly takeSafeEnd: () => number;
-  /** Asks the server to run the end-of-turn work. */
   readonly schedule: () => void;
 }
 
@@ -52,7 +51,7 @@ export class SendPath {
     (this.#hooks[step] as unknown[]).push(hook);
   }
 
-  /** Writes messages before their answers are sent. */
+  /** Writes the log, and then prepares the answers for the messages that are safe. */
   makeSafe(): void {
     const { intake, store, takeSafeEnd } = this.#parts;
     for (const hook of this.#hooks.beforeWrite) hook();

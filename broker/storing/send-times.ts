@@ -5,7 +5,6 @@
  * Memory: two tables of 40 KB. All messages that came in one turn are added at once.
  */
 const MINUTE_MS = 60_000;
-/** Longer waits are counted as this value. */
 const TIME_MS_MAX = 10_000;
 
 export class SendTimes {
@@ -34,7 +33,7 @@ export class SendTimes {
     const isRecent = nowMs < this.#endMs + MINUTE_MS;
     [this.#last, this.#current] = [this.#current, this.#last];
     this.#current.fill(0);
-    // Nobody has sent for more than a minute.
+    // If nothing was sent for more than a minute, the last minute is empty too.
     if (!isRecent) this.#last.fill(0);
     this.#endMs = isRecent ? this.#endMs + MINUTE_MS : nowMs + MINUTE_MS;
   }

@@ -13,10 +13,7 @@ import type { Append, AppendStatus, LogOffset, RecordStore } from '../../store/m
 import type { Topic } from '../topics/topic.ts';
 import type { Intake } from './intake.ts';
 
-/**
- * A message without the values that the store assigns: its offsets, its time and this broker's
- * address.
- */
+/** A message without the values that the store assigns: offsets, store time and store host. */
 export interface WholeMessage
   extends Omit<
     StoredMessage,
@@ -31,10 +28,10 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
-/** Copies per turn while several tenants are active. Their requests add fewer in an average turn. */
+/** Copies per turn while several tenants are active. It exceeds what they send in an average turn. */
 const SHARED_COPIES = 16;
 
-/** Copy limit for this turn. It is low while connections wait, because a turn accepts only one. */
+/** Copy limit for this turn. It is low while new connections wait, because a turn accepts only one. */
 export function copiesOfTurn(intake: Pick<Intake, 'isShared' | 'mustTurnBeShort'>): number {
   if (intake.mustTurnBeShort) return 4;
   return intake.isShared ? SHARED_COPIES : COPIES_PER_TURN.messages;

@@ -10,10 +10,7 @@ import { delayLevelsOf } from '../options/delay-levels.ts';
 import { peersOf } from '../options/dledger.ts';
 import { logFoldersOf } from '../options/storing.ts';
 
-/**
- * Sizes of a queue entry, without and with batches. Queue files must hold complete entries, so their
- * size is rounded up.
- */
+/** Sizes of a queue entry, without and with batches. Queue file sizes are multiples of these. */
 const ENTRY_BYTES = 20;
 const BATCH_ENTRY_BYTES = 46;
 

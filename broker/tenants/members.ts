@@ -26,7 +26,6 @@ export function requireAdministered(users: Members, tenant: string, name: string
   refuse(name, `expected ${expected}`);
 }
 
-/** Throws if the changed `user` does not fit its tenant. */
 export function requireFitsTenant(users: Members, name: string, user: StoredUser): void {
   if (user.tenant === undefined) {
     if (user.isTenantAdmin) refuse(name, 'only a user of a tenant can be its administrator');

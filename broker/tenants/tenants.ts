@@ -12,12 +12,15 @@ import {
 import { UsersTable } from '../metadata/users-table.ts';
 
 /**
- * Maximum number of remembered deletions, once for users and once for tenants and grants. If a deletion
- * is forgotten, a broker group that missed it brings the entry back.
+ * Maximum number of remembered deletions. It applies to users, and separately to tenants with grants.
+ * If a deletion is forgotten, a broker group that missed it brings the entry back.
  */
 const DELETIONS_MAX = 10_000;
 export const GRANTS_MAX = { ofOwner: 500, inAll: 10_000 };
-/** Revoked grants kept per owner and receiver: all that can end at once. Proxies get them per user. */
+/**
+ * Revoked grants kept for each owner and receiver: as many as can end at once. Proxies get this list
+ * with each user.
+ */
 const REVOKED_MAX = GRANTS_MAX.ofOwner;
 
 interface Index {

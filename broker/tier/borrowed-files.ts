@@ -24,7 +24,7 @@ export function listBorrowed({
   return catalog.filesInUse.filter((file) => !file.folder.startsWith(folder));
 }
 
-/** Copies the newest files first, as old ones may expire soon. A bad object stops only its file. */
+/** Copies the newest files first, as old ones may expire soon. One failed file does not stop others. */
 export async function copyBorrowed(parts: CopyParts, signal: AbortSignal): Promise<void> {
   let failure: BucketError | undefined;
   for (const file of listBorrowed(parts).reverse()) {

@@ -24,7 +24,6 @@ export class TierCatalog {
   isUnsaved = false;
   onChange: () => void = () => undefined;
   readonly #log: LogEnds;
-  /** The key is the start offset of the file. */
   readonly #entries = new Map<string, TieredFile>();
   /** For each unsettled entry: the offset up to which the log must be safe to settle the entry. */
   readonly #unsettled = new Map<string, number>();
@@ -60,7 +59,7 @@ export class TierCatalog {
     return end;
   }
 
-  /** The first file from the log offset `from` on that must be uploaded again. */
+  /** The first file at or after log offset `from` that must be uploaded again. */
   findIncomplete(from: number): TieredFile | undefined {
     return this.filesInUse.find(
       ({ isIncomplete, start }) => isIncomplete === true && start >= from,
@@ -104,7 +103,7 @@ export class TierCatalog {
     return this.#entries.keys();
   }
 
-  /** The journal appends the result at once. */
+  /** The journal appends the returned entry at once, so its record will be at the end of the log. */
   entryOf(key: string): TieredFile | undefined {
     this.noteRecord(key, this.#log.appendedEnd);
     return this.#entries.get(key);

@@ -1,7 +1,7 @@
 /**
  * Removes objects from the bucket in three steps, each of which may be repeated. First, the catalog
- * marks the expired packs. When that mark is safe and no backup is older, the objects are removed.
- * Last, the catalog forgets the files that have no objects left.
+ * marks the expired packs. When no election can undo that mark, and no backup is older than the mark,
+ * the objects are removed. Last, the catalog forgets the files that have no objects left.
  *
  * Only objects in the group's own folder are removed, and only for the part of the log that the catalog
  * covers. So a broker with an outdated or lost catalog removes only objects that it knows to be unused.
@@ -41,7 +41,6 @@ export interface CleaningParts {
   readonly nowMs: () => number;
   /** Each topic with the time before which its messages have expired. */
   readonly cutoffs: () => Iterable<[topic: string, cutoffMs: number]>;
-  /** The next offset of the queue. */
   readonly endOf: (topic: string, queueId: number) => number | Promise<number>;
   /** Time of the oldest backup. It may need the objects that became unused at this time or later. */
   readonly oldestBackupMs: () => number;
@@ -73,7 +72,8 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   const files = parts.catalog.filesInUse;
   const findKept = keptPacksAt(parts, files.at(-1));
   const errors: unknown[] = [];
-  // Only leading empty files lose their directories. Searches need the directories of all later files.
+  // A file without messages keeps its directory if an earlier file has messages, because searches need
+  // it.
   let isFirst = true;
   for (const file of files) {
     const records = packsOf(file, { position: 0, bytes: file.recordBytes });
@@ -90,7 +90,7 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   return errors;
 }
 
-/** Returns a function that finds a file's packs to keep. `last` shows which topics are current. */
+/** Returns a function that finds a file's packs to keep. `last` shows which topics still exist. */
 function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFile | undefined) {
   const byKey = new Map(
     Array.from(cutoffs(), ([name, cutoffMs]) => [topicKey(name), { name, cutoffMs }]),
@@ -100,7 +100,7 @@ function keptPacksAt({ cutoffs, endOf, history }: CleaningParts, last: TieredFil
     const rows = await history.readTable(file);
     for (const [key, { end }] of rows) {
       const name = byKey.get(topicKeyOf(key))?.name;
-      // If the queue is shorter, the topic was created again, and nothing of it is uploaded yet.
+      // A shorter queue means that the topic was recreated, and the new topic is not uploaded yet.
       if (name === undefined || (await endOf(name, queueIdOf(key))) < end) rows.delete(key);
     }
     return rows;

@@ -30,7 +30,6 @@ export interface QueueRow extends Range {
   readonly runsBytes: number;
 }
 
-/** The keys come from `queueKey`. */
 export type QueueRows = Map<string, QueueRow>;
 
 const NUMBER_BYTES = 6;

@@ -24,7 +24,7 @@ import { BlockFile, blocksInMemory, RecordSorter, viewed } from './record-sorter
 
 /** Maximum size of a run, the smallest unit that a reader fetches. A single record may be larger. */
 const RUN_BYTES_MAX = 256 * 1024;
-/** Uploads up to this size, one read of the log, are sorted in memory, because the disk may be full. */
+/** Uploads up to this size (one read of the log) are sorted in memory, because the disk may be full. */
 const IN_MEMORY_BYTES = 8 * 1024 * 1024;
 
 export interface FileUploadParts extends PackParts {
@@ -42,7 +42,6 @@ export interface UploadPlan extends Stream, Pick<TieredFile, 'start' | 'end'> {
   readonly bytesMax?: number;
 }
 
-/** The messages that a queue has in this file. */
 interface SortedQueue {
   readonly key: string;
   readonly keptMs: number;
@@ -67,7 +66,7 @@ interface SortedTopic {
   readonly queues: Map<number, SortedQueue>;
 }
 
-/** `at` is the place of the record in `part`. */
+/** `at` is the position of the record in `part`. */
 type Visit = (record: ScannedRecord, topic: SortedTopic, part: ViewedBuffer, at: number) => void;
 
 /** Rejects with a `BucketError`, a `DiskError` or a `StoreError`. */
@@ -153,7 +152,7 @@ class FileUpload {
       index.add(record, topic.hashSeed, position);
       queue.placedBytes += record.size;
     };
-    // The parts are the same as in the first pass.
+    // Read up to the planned end, not `end`, so that the parts are the same as in the first pass.
     for (let next = this.#plan.start; next < end; ) {
       next = await this.#visitPart(next, this.#plan.end, sort);
     }

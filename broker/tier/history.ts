@@ -56,7 +56,6 @@ export interface FoundRuns {
 
 export class History {
   readonly #parts: HistoryParts;
-  /** The least recently used comes first. */
   readonly #cache = new Map<string, { readonly bytes: number; readonly read: Promise<Buffer> }>();
   #cachedBytes = 0;
 
@@ -108,7 +107,7 @@ export class History {
         runs.filter((run) => run.end > offset && run.lastMs >= fromMs),
       );
       if (first !== undefined) return { file, runs: [first, ...rest] };
-      // These messages have been removed, so continue in the later files.
+      // The packs of these messages have been removed, so continue in the later files.
       offset = row.end;
       files = files.filter(({ start }) => start > file.start);
     }
@@ -227,7 +226,7 @@ function spread(low: number, high: number): number[] {
   return Array.from({ length }, (_, index) => low + Math.floor((index + 1) * step) - 1);
 }
 
-/** The first runs that are not in a removed pack. */
+/** Skips the runs in removed packs, and returns the consecutive stored runs that follow. */
 function takeStored(file: TieredFile, runs: readonly Run[]): readonly Run[] {
   if (file.unused.length === 0) return runs;
   const areStored = runs.map((run) => isStored(file, run));

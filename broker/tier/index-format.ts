@@ -38,12 +38,11 @@ export function countSlots(logBytes: number): number {
   return Math.ceil(logBytes / LOG_BYTES_A_SLOT);
 }
 
-/** Where the entries begin, from the start of the index. */
 export function entriesAt({ indexSlots }: Indexed): number {
   return (KINDS * indexSlots + 1) * WORD_BYTES;
 }
 
-/** Neighbouring records share a slot, because a consumer sends them back one after the other. */
+/** Log offsets that are close share a slot, because a consumer sends back neighbouring messages. */
 export function slotOf({ indexSlots }: Indexed, kind: Kind, hash: number): number {
   const slot =
     kind === KIND.logOffset
@@ -52,7 +51,7 @@ export function slotOf({ indexSlots }: Indexed, kind: Kind, hash: number): numbe
   return kind * indexSlots + Math.floor(slot);
 }
 
-/** A long hash of the name. Entries are used without their records, so names must not collide. */
+/** A 64-bit hash. Lookups do not check the name in the record, so two names must not share a hash. */
 export function lightHashOf(name: string): Pick<IndexEntry, 'hash' | 'detail'> {
   const bytes = digest('sha256', name, 'buffer');
   return { hash: bytes.readUInt32BE(0), detail: bytes.readUInt32BE(WORD_BYTES) };

@@ -74,7 +74,6 @@ export class IndexReader {
     return Buffer.from(await this.#history.readCached(file, position, bytes));
   }
 
-  /** Returns the ranges of the slot's chunks, newest first. */
   async #listChunks(file: TieredFile, kind: Kind, hash: number): Promise<Range[]> {
     const boundsAt = file.indexAt + slotOf(file, kind, hash) * WORD_BYTES;
     const bounds = await this.#history.readCached(file, boundsAt, 2 * WORD_BYTES);

@@ -26,7 +26,10 @@ export interface LightPast {
   readonly files: readonly TieredFile[];
 }
 
-/** A chunk of an index. Its last `count` entries with the queue's name are messages of the queue. */
+/**
+ * A chunk of an index. Its last `count` entries with the queue's name are this queue's messages. Any
+ * earlier ones belong to a deleted queue of the same name.
+ */
 export interface Mark {
   readonly file: TieredFile;
   readonly range: Range;
@@ -40,7 +43,7 @@ export interface LightRecord {
   readonly record: Buffer;
 }
 
-/** All remaining messages of the queue between the offsets `from` and `end`. */
+/** All messages between the offsets `from` and `end` that have not expired. */
 export interface LightPart {
   readonly from: number;
   readonly end: number;

@@ -26,14 +26,15 @@ export interface LightReadsParts {
   /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   readonly cutoffMsOf: (name: string) => number;
-  /** Wakes the readers that wait for the queue. */
   readonly onLoaded: (name: string) => void;
   readonly onFailure: (error: unknown) => void;
 }
 
 type Waiting = (() => void)[];
 
-/** Valid while the log begins at `logStart`. A recreated queue has all its messages in the log. */
+/**
+ * Valid only while the log begins at `logStart`. Until then, a recreated queue has no tiered messages.
+ */
 interface QueueState extends Omit<LightPast, 'files'> {
   readonly logStart: number;
   readonly lastStoreMs: number;
@@ -41,7 +42,7 @@ interface QueueState extends Omit<LightPast, 'files'> {
   known: { readonly from: number; readonly marks: readonly Mark[] };
   parts: readonly LightPart[];
   bytes: number;
-  /** The readers of each load, by the load's first offset. Undefined in the pause after a failure. */
+  /** The waiting readers of each load, by its first offset. Undefined in the pause after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
 }
 

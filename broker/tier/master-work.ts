@@ -15,7 +15,7 @@ import type { Uploads } from './uploads.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
-/** Cleaning reads every file's directory, so it runs at this pace: between hourly and daily. */
+/** Cleaning reads every file's directory, so more files make it rarer: between hourly and daily. */
 const CLEANED_FILES_AN_HOUR = 32;
 
 export interface MasterWorkParts {

@@ -40,7 +40,6 @@ export class UnusableObject extends BucketError {
 
 /** Holds one pack in memory. After a failure it must not be used again. */
 export class PackWriter {
-  /** Position of the next byte in the stream. */
   position = 0;
   readonly #parts: PackParts;
   readonly #stream: Stream;
@@ -107,7 +106,7 @@ export async function readRange(parts: PackParts, stream: Stream, range: Range):
   const read = async (pack: number): Promise<Buffer> => {
     const first = Math.max(firstPage, pack * packPages);
     const count = Math.min(endPage, (pack + 1) * packPages) - first;
-    // Compact the pages in place, to avoid work for the garbage collector.
+    // Move the pages together within the same buffer, to avoid work for the garbage collector.
     const stored = await readPages(parts, stream, { first, count }, (page, index, memory) =>
       page.copy(memory, index * PAGE_BYTES),
     );
@@ -120,7 +119,6 @@ export async function readRange(parts: PackParts, stream: Stream, range: Range):
   return pages.subarray(skipped, skipped + range.bytes);
 }
 
-/** The numbers of the packs that have a part of the range. */
 export function packsOf(stream: Stream, { position, bytes }: Range): number[] {
   const first = Math.floor(position / (stream.packPages * PAGE_BYTES));
   const length = bytes === 0 ? 0 : countPacks(stream, position + bytes) - first;
@@ -136,7 +134,7 @@ export function attemptOf({ folder }: Pick<Stream, 'folder'>): string {
   return folder.slice(folder.lastIndexOf('/', folder.length - 2) + 1, -1);
 }
 
-/** Reads and checks pages of one pack. Resolves with their stored form, unless `visit` changes that. */
+/** Reads and checks pages of one pack. Resolves with the stored bytes, which `visit` may overwrite. */
 export async function readPages(
   { bucket, key, runtime }: PackParts,
   stream: Stream,

@@ -21,14 +21,18 @@ export class PastEnds {
     this.#parts = parts;
   }
 
-  /** Starts to load the table, unless it is already loading. If `logOffset` is undefined, frees it. */
+  /**
+   * Starts to load the table for `logOffset`, unless that was done. Without an offset, frees the table.
+   */
   prepare(logOffset?: number): void {
     if (this.#table?.logOffset === logOffset) return;
     this.#table = logOffset === undefined ? undefined : { logOffset };
     if (this.#table !== undefined) void this.#load(this.#table);
   }
 
-  /** The queue's end, which may miss one file's messages. Undefined until `prepare` has succeeded. */
+  /**
+   * The queue's end, which may be too low by one file's messages. Undefined until the table is loaded.
+   */
   find(topic: string, queueId: number): number | undefined {
     const rows = this.#table?.rows;
     return rows && (rows.get(queueKey(topicKey(topic), queueId))?.end ?? 0);

@@ -1,4 +1,4 @@
-/** A large read for another thread, because TLS and decryption cost more than serving a record. */
+/** A large read that runs on another thread, because TLS and decryption cost more than serving does. */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { Key } from '../keys/key.ts';

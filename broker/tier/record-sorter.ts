@@ -23,7 +23,6 @@ interface Section extends ViewedBuffer {
   readonly blocks: Range[];
 }
 
-/** Several sorters may share the blocks. */
 export type Blocks = Pick<BlockFile, 'append' | 'read'>;
 
 /** Keeps the blocks in memory, so that a small sort also works on a full disk. */

@@ -18,7 +18,6 @@ export interface TierState {
   readonly transferredBytes: Counts;
   readonly lookups: Readonly<Record<'hits' | 'misses', number>>;
   readonly failures: number;
-  /** The reason of an ongoing failure. */
   readonly failure: string | undefined;
 }
 
@@ -43,7 +42,6 @@ export function observeTier(metrics: BrokerMeter, clock: Clock, state: () => Tie
   metrics.gantry_tier_overdue_seconds.observe(() => since(state().dueMs));
 }
 
-/** Entries of the answer to `GET_BROKER_RUNTIME_INFO`. What is not known is left out. */
 export function tierInfo(state: TierState): Record<string, string> {
   const entries = Object.entries({
     tierFiles: state.files,

@@ -58,7 +58,6 @@ export class TierRetention {
     return keptMs === this.usualKeptMs && cutoffMs < (this.#restoredMs ?? 0) ? 0 : cutoffMs;
   };
 
-  /** The time before which the topic's messages have expired; undefined if `keptMsOf` is undefined. */
   findCutoffMs(topic: string): number | undefined {
     const keptMs = this.keptMsOf(topic);
     return keptMs === undefined ? undefined : this.cutoffMs(keptMs);
@@ -71,7 +70,6 @@ export class TierRetention {
     return this.findCutoffMs(parent) ?? Number.POSITIVE_INFINITY;
   };
 
-  /** The retention times of all tiered topics. */
   listKeptMs(): Map<string, number> {
     const { store, topics } = this.#parts;
     const all = new Map<string, number>();

@@ -26,7 +26,6 @@ export class SharedBucket implements Omit<Bucket, 'find'> {
     }));
   }
 
-  /** Adds the counts of a job that has used its own bucket on another thread. */
   count({ bytes, requests }: Counts): void {
     for (const verb of ['read', 'write'] as const) {
       this.requests[verb] += requests[verb];

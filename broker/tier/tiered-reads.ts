@@ -21,7 +21,7 @@ import { Turns } from './turns.ts';
 
 const FIRST_PART_BYTES = 256 * 1024;
 const PART_BYTES_MAX = 4 * 1024 * 1024;
-/** Parts to prefetch in parallel. With the current and previous part, they fill a reader's share. */
+/** Parts to prefetch. With the current and the previous part, they fill a reader's cache share. */
 const PARTS_AHEAD = 2;
 /** The memory of a part without its records. */
 const PART_OVERHEAD_BYTES = 32 * 1024;
@@ -41,9 +41,7 @@ export interface TieredReadsParts {
   /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   readonly cutoffMs: (keptMs: number) => number;
-  /** Wakes the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
-  /** Reports a failure. Rethrows unexpected errors. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -72,11 +70,11 @@ interface QueueState {
   readonly id: number;
   readonly keptMs: number;
   readonly parts: Set<Part>;
-  /** The readers of each load, by the load's first offset. Undefined in the pause after a failure. */
+  /** The waiting readers of each load, by its first offset. Undefined in the pause after a failure. */
   readonly loads: Map<number, Waiting | undefined>;
   /** The ranges that running loads have found and are fetching. */
   readonly coming: Set<Extent>;
-  /** The first offset that may still have a message. It may be outdated once `startMs` has expired. */
+  /** The first offset that may still have a message. Valid until messages from `startMs` expire. */
   start: number;
   startMs: number;
   isSearched: boolean;
@@ -90,7 +88,7 @@ export class TieredReads {
   /** The least recently used comes first. */
   readonly #cache = new Map<Part, QueueState>();
   #cachedBytes = 0;
-  /** The queues that have or load a part. They share the cache. */
+  /** The queues that have a cached part, or are loading one. They get equal shares of the cache. */
   readonly #readers = new Set<QueueState>();
   readonly #times: TieredTimes;
   readonly #turns: Turns;
@@ -242,7 +240,7 @@ export class TieredReads {
     return skipRecords(await history.read(found.file, run), 0, fromMs).first ?? run.end;
   }
 
-  /** Tries the cache first. Active readers hit it, so mostly idle readers cause requests. */
+  /** Tries the cached parts first, so usually only idle readers cause requests to the bucket. */
   #timeOf(state: QueueState, offset: number): number | undefined | Promise<void> {
     const fromMs = this.#parts.cutoffMs(state.keptMs);
     const part = findPart(state, offset);

@@ -32,7 +32,6 @@ export interface TieredSearchParts {
   readonly clock: Clock;
   readonly history: History;
   readonly store: QueueStore;
-  /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   /** Undefined if the topic is not tiered, or was deleted. */
   readonly findCutoffMs: (topic: string) => number | undefined;
@@ -41,9 +40,10 @@ export interface TieredSearchParts {
 
 export interface TieredQuery extends KeyQuery {
   readonly before: number;
-  /** Whether `key` is a tag. */
   readonly isTag: boolean;
-  /** Whether `key` is a unique key. Such a key contains a time, whose files are searched first. */
+  /**
+   * Whether `key` is a unique key. It contains a time, and the files of that time are searched first.
+   */
   readonly isUnique: boolean;
   /** The search ends when the records have this size. */
   readonly bytesMax: number;
@@ -169,7 +169,7 @@ export class TieredSearch {
   }
 }
 
-/** Returns the matching entries, newest first. A message may have the same key twice. */
+/** Returns the matching entries, newest first. A message that has a key twice is returned once. */
 function candidatesIn(
   { entries, file }: Chunk,
   { before, beginMs, endMs }: TieredQuery,
@@ -186,7 +186,7 @@ function matches(record: Buffer | undefined, query: TieredQuery): record is Buff
   if (record === undefined) return false;
   const { properties, storeTimestamp, topic } = decodeRecord(record);
   if (topic !== query.topic) return false;
-  // For keys, compare times only to the second, as the index on disk does.
+  // For keys, the index's time check, to the second, is enough. The index on disk does the same.
   if (!query.isTag) return true;
   const isInRange = storeTimestamp >= query.beginMs && storeTimestamp <= query.endMs;
   return isInRange && parseProperties(properties).get(PROPERTY.TAGS) === query.key;

@@ -28,9 +28,7 @@ export class TieredTimes {
   readonly #onFailure: (error: unknown) => void;
   /** The least recently used comes first. */
   readonly #known = new Map<string, number | undefined>();
-  /** The searches that wait or run. */
   readonly #searches = new Map<string, Search>();
-  /** The oldest comes first. */
   readonly #waiting: Search[] = [];
   #pausedUntilMs = 0;
 

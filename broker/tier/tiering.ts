@@ -42,7 +42,7 @@ const LIGHT_SHARE = 0.125;
 const NO_BUCKET =
   'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty. Set it, or give the files up with tierRetentionHours=0';
 
-/** Jobs and outcomes are plain data. */
+/** Runs jobs on other threads, so jobs and outcomes must be plain data. */
 export interface TierThreads {
   readonly upload: RunUpload;
   /** Rejects only with the reason of the signal, or for a bug. */
@@ -69,7 +69,6 @@ export interface TieringParts {
   readonly open: ((signal: AbortSignal) => Promise<Bucket>) | undefined;
   /** Undefined if all work is done on the broker's own thread. */
   readonly threads: TierThreads | undefined;
-  /** Wakes the readers that wait for the queue. */
   readonly onLoaded: (queue: ConsumeQueue) => void;
 }
 
@@ -84,14 +83,13 @@ export class Tiering {
   search: TieredSearch | undefined;
   light: LightReads | undefined;
   readonly pastEnds: PastEnds;
-  /** Wakes the readers that wait for the light queue. */
   onLightLoaded: (name: string) => void = () => undefined;
   readonly #uploads: Uploads;
   readonly #stopping = new AbortController();
   #isUsed = false;
   /** Aborted when this broker is no longer the master. */
   #term: AbortController | undefined;
-  /** The background work as master. Terms run in sequence, because they share a temporary file. */
+  /** The background work as master. A new run waits for the last one: they share a temporary file. */
   #work: Promise<unknown> = Promise.resolve();
   /** Cached totals, and the list of files that they were computed from. */
   #totals: { readonly of: readonly TieredFile[]; readonly sums: Totals } | undefined;
@@ -211,14 +209,15 @@ export class Tiering {
   }
 
   /**
-   * Returns up to where the log may be removed. Until all entries are settled, the journal may use the
-   * disk reserve, because only a settled entry frees a full disk.
+   * Returns the offset up to which the log may be removed. Until all entries are settled, the journal
+   * may use the disk reserve, because only a settled entry frees a full disk.
    */
   #settle(): number {
     const { catalog, store } = this.#parts;
     const end = catalog.findSettledEnd();
     store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
-    // Until the first file is uploaded, delivering its waiting messages would not free the file.
+    // If the oldest log file is not uploaded yet, delivering its waiting messages early would not free
+    // it.
     store.retention.keepWaitingMessages(end > store.minOffset);
     return Math.min(end, catalog.findIncomplete(store.minOffset)?.start ?? end);
   }

@@ -5,7 +5,6 @@
 export class Turns {
   readonly #costMax: number;
   readonly #waiting: { readonly cost: number; readonly go: () => void }[] = [];
-  /** The cost of the tasks that run. */
   #cost = 0;
 
   constructor(costMax: number) {

@@ -27,7 +27,6 @@ export interface UploadDamageParts {
   readonly folder: string;
 }
 
-/** Damage in the part of the log that begins at `start`. */
 interface Damage {
   readonly start: number;
   readonly sinceMs: number;
@@ -58,7 +57,7 @@ export class UploadDamage {
     if (lacksTable) this.#noteLostTable(job);
   }
 
-  /** Marks files that lack objects, as a replicated or copied bucket may. Rejects with `BucketError`. */
+  /** Marks the files that lack objects, as happens in a copied bucket. Rejects with `BucketError`. */
   async findIncompleteFiles(signal: AbortSignal): Promise<void> {
     const { catalog, folder, store } = this.#parts;
     for (const file of catalog.filesInUse) {

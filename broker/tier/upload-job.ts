@@ -17,7 +17,7 @@ export interface UploadJob {
   readonly plan: Omit<UploadPlan, 'before'>;
   /** The files on whose queue table the new file may build, the best first. */
   readonly earlier: readonly TieredFile[];
-  /** Where each queue ends after the first of these files. Empty unless there are several. */
+  /** Where each queue ends after the first of the `earlier` files. Empty if there is only one. */
   readonly queueEnds: ReadonlyMap<string, number>;
   /** The start of the first file that is in use. */
   readonly keptFrom: number;
@@ -26,9 +26,7 @@ export interface UploadJob {
   /** The damaged parts of the log to leave out, in their order. */
   readonly lost: readonly { readonly from: number; readonly end: number }[];
   readonly temporaryPath: string;
-  /** The retention time of each tiered topic. */
   readonly keptMs: ReadonlyMap<string, number>;
-  /** The id of the key that encrypts the new file. */
   readonly keyId: string;
   /** The secrets of that key and of the keys of the earlier files, by their ids. */
   readonly secrets: ReadonlyMap<string, Uint8Array | undefined>;
@@ -91,9 +89,9 @@ async function readLastTable(
 }
 
 /**
- * Adds a row for each queue that grew in files whose tables are lost. The row never places the queue's
- * last message too early. So readers wait for these files, and find the messages when the objects are
- * back.
+ * Adds a row for each queue that grew in files whose tables are lost. The row places the queue's last
+ * message at the end of these files. So readers wait for these files, and find the messages when the
+ * objects are back.
  */
 function addLostRows(
   rows: QueueRows,

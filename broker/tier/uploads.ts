@@ -28,7 +28,7 @@ export const PACK_PAGES = 512;
 const SORT_SHARE = 0.25;
 /** Upload size limit on a full disk. It is small, because a hand-over may soon end the upload. */
 const FULL_DISK_BYTES_MAX = 32 * 1024 * 1024;
-/** Uploads yield to clients until files have waited this long, or fill this share of the free space. */
+/** Uploads are urgent after this long, or if the waiting log exceeds this share of the free space. */
 const PATIENCE_MS = 120_000;
 const WAITING_SHARE = 0.25;
 /** Number of earlier queue tables to try. If none is usable, this is the wrong bucket. */
@@ -73,7 +73,9 @@ export class Uploads {
     return { start, end: start - (start % fileBytes) + fileBytes };
   }
 
-  /** Removes the file that a crash left behind. No upload would, if this broker never leads again. */
+  /**
+   * Removes the file that a crash left behind. If this broker never leads again, no upload does that.
+   */
   removeTemporaryFile(): Promise<void> {
     return this.#parts.runtime.disk.remove(this.#temporaryPath);
   }
@@ -121,8 +123,8 @@ export class Uploads {
   }
 
   /**
-   * Removes the objects of the last failed upload, or repeated failures would fill the bucket. If the
-   * bucket is down, this also fails before a useless sort.
+   * Removes the objects of the last failed upload, so that repeated failures do not fill the bucket. If
+   * the bucket is down, this step fails first, which saves a useless sort.
    */
   async #removeAbandoned(signal: AbortSignal): Promise<void> {
     const { bucket } = this.#parts;

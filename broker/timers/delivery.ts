@@ -49,7 +49,6 @@ export interface DeliveryParts {
 /** `later`: the message cannot be stored now. `damaged`: the timer log points to a wrong record. */
 export type Outcome = 'delivered' | 'stored again' | 'recalled' | 'lost' | 'later' | 'damaged';
 
-/** Append failures that are temporary, so that the message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 
 /** If a message must be loaded from disk, this many following messages are loaded too. */
@@ -77,14 +76,13 @@ export class Delivery {
     return copiesOfTurn(this.#parts.intake);
   }
 
-  /** See `OpenSlotParts`. */
   readonly recalledBy = (logOffset: number): string | undefined | false => {
     const record = this.#reader.find(logOffset);
     if (record === undefined && this.#parts.store.awaitsRepair(logOffset)) return false;
     return record && readOrPostpone(this.#reading, record, this.#reader.properties)?.recalls;
   };
 
-  /** Delivers one message. A bug only postpones the message, as the next master would hit it too. */
+  /** Delivers one message. A bug only postpones it, because the next master would hit the bug too. */
   deliver(logOffset: number, slot: Slot): Outcome {
     try {
       return this.#deliverAt(logOffset, slot);

@@ -63,7 +63,6 @@ export class DueMessages {
     this.#put(at, dueMs, logOffset);
   }
 
-  /** The log offsets of the first `count` messages. They are not removed. */
   listFirst(count: number): number[] {
     const first: [dueMs: number, logOffset: number][] = [];
     for (; first.length < count && this.#count > 0; this.removeFirst()) {

@@ -14,8 +14,8 @@ import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
 const UNITS_AT_ONCE = 2048;
 
 /**
- * Whether an acting master may pass the message to another group. Not if the message must wait again,
- * which only a master can arrange; and not POP's records, which mean nothing to another group.
+ * Whether an acting master may pass the message to another group. A message that must be rolled again
+ * needs a master, and POP's records mean nothing to another group.
  */
 export function mayEscape(timed: TimedMessage): boolean {
   return slotOf(timed) === timed.outMs && !isSystemTopic(timed.topic);
@@ -43,7 +43,6 @@ export class DueWalk {
     this.#slot.open(fromMs - (fromMs % parts.precisionMs), fromMs);
   }
 
-  /** The log offsets of the next due messages, `countMax` at most. */
   next(nowMs: number, countMax: number): number[] {
     const slot = this.#slot;
     const found: number[] = [];

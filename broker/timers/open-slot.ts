@@ -43,7 +43,6 @@ export class OpenSlot {
     return this.#unread === NONE && this.due.count === 0;
   }
 
-  /** Whether messages that arrive for this slot must wait. */
   get isFull(): boolean {
     return this.due.isFull;
   }

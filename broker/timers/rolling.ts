@@ -30,7 +30,7 @@ export function wantedRollMs({
   return fitRollMs(tierEndpoint === '' ? Infinity : fileReservedTime * HOUR_MS, timerPrecisionMs);
 }
 
-/** Call it before a message with `TIMER_OUT_MS` is stored in the timer topic. */
+/** Call this before a message with `TIMER_OUT_MS` is stored in the timer topic. */
 export function setRollTime(properties: Properties, config: RollConfig, nowMs: number): void {
   const rollMs = wantedRollMs(config);
   const isNeeded =
@@ -40,12 +40,11 @@ export function setRollTime(properties: Properties, config: RollConfig, nowMs: n
   else properties.delete(PROPERTY.TIMER_ROLL_MS);
 }
 
-/** The roll interval of a stored message. */
 export function rollMsOf(properties: PropertyLookup, precisionMs: number): number {
   return fitRollMs(Number(properties.get(PROPERTY.TIMER_ROLL_MS)) || Infinity, precisionMs);
 }
 
-/** Rounds the interval to an even number of slots, because a message may wait for half of it. */
+/** Rounds the interval to an even number of slots, because `slotOf` may use half of the interval. */
 function fitRollMs(wantedMs: number, precisionMs: number): number {
   const pairs = Math.floor(Math.max(wantedMs, HOUR_MS) / (2 * precisionMs));
   return Math.min(2 * pairs, ROLL_SLOTS) * precisionMs;

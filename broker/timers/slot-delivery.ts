@@ -24,7 +24,6 @@ export interface SlotDeliveryParts {
   readonly timerCounts: TimerCounts;
   readonly delivery: Delivery;
   readonly precisionMs: number;
-  /** Called with the reason if the timer log is damaged. */
   readonly onDamage: (reason: string) => void;
   /** Whether damage or a loss was found. If so, `begin` is called before the next `deliver`. */
   readonly isInterrupted: () => boolean;
@@ -33,7 +32,6 @@ export interface SlotDeliveryParts {
 /** Limits for one step: about a millisecond of work, so that other requests hardly wait. */
 const UNITS_AT_ONCE = 2048;
 const SLOTS_AT_ONCE = 4096;
-/** Delay before the next attempt if a message cannot be stored. */
 const RETRY_MS = 100;
 const CONFIRM_MS = 5;
 
@@ -61,7 +59,6 @@ export class SlotDelivery {
     return this.#slot.isFull;
   }
 
-  /** How far delivery is behind schedule. */
   get lateMs(): number {
     const { due, endMs } = this.#slot;
     return this.#isIdle
@@ -114,7 +111,7 @@ export class SlotDelivery {
     return this.#untilNext(nowMs);
   }
 
-  /** Records the progress. `queueOffset` stays put while a message that missed its slot still waits. */
+  /** Records the progress. `queueOffset` does not advance while a message that missed its slot waits. */
   noteProgress(): void {
     const { index, progress, store } = this.#parts;
     if (this.#isRefilling) return;
@@ -131,7 +128,7 @@ export class SlotDelivery {
     const { progress } = this.#parts;
     this.noteProgress();
     if (this.#isRefilling || !this.#slot.isEmpty) return;
-    // Nothing of the next slot is delivered, even if delivery is late and `untilMs` lies in it.
+    // Reset `untilMs`: nothing of the next slot is delivered, even if `untilMs` lies in that slot.
     progress.move({ ...progress.now, readMs: this.#slot.endMs, untilMs: 0 });
   }
 
@@ -159,7 +156,7 @@ export class SlotDelivery {
     const { delivery, onDamage, store } = this.#parts;
     const { due } = this.#slot;
     const { firstMs, firstOffset } = due;
-    // Remove the message first: the append may report a loss, after which everything begins again.
+    // Remove the message first: the append may report a lost log tail, which restarts delivery.
     due.removeFirst();
     const outcome = delivery.deliver(firstOffset, this.#slot);
     if (outcome === 'damaged') onDamage('the timer log does not fit to the log');

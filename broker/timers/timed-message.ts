@@ -30,7 +30,7 @@ export interface TimedMessage {
   readonly rollMs: number;
   /** Set if this message is a recall: the `recallKey` of the recalled message. */
   readonly recalls: string | undefined;
-  /** Whether this is the second copy of a recall, in the format that other RocketMQ releases read. */
+  /** Whether this is the extra copy of a recall, in the format that other RocketMQ releases read. */
   readonly isRepeated: boolean;
   readonly topic: string;
   readonly bornMs: number;
@@ -80,7 +80,8 @@ export function readTimed(
   const outMs = Math.floor(statedMs / precisionMs) * precisionMs;
   const { storeTimestamp } = record;
   const endMs = outMs + precisionMs;
-  // If a message was stored again, its delay counts from the first store time, which is lost.
+  // For a rolled message, the delay gives a wrong time, because its first store time is lost. So a time
+  // outside the slot is replaced by the slot's end.
   const askedMs = requestedMs(properties, storeTimestamp);
   const recalled = properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
   return {
@@ -126,10 +127,7 @@ function postponedTimed({ storeTimestamp }: DecodedRecord, precisionMs: number):
   };
 }
 
-/**
- * The slot in which a message waits first. Depends on nothing but the record, so that all brokers of
- * a group agree on it.
- */
+/** The slot in which a message waits first. Only the record decides, so all replicas agree. */
 export function slotOf({
   outMs,
   rollMs,

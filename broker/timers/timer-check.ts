@@ -40,9 +40,10 @@ export interface Delivered {
   readonly untilMs: number;
   readonly queueOffset: number;
   /**
-   * Queue offset below which late messages are delivered if they are due by `untilMs`. All other late
-   * messages still wait. A late message arrives after its slot; it waits in the open slot, and
-   * `queueOffset` stays before it. After a clock was ahead, all messages arrive late, perhaps for days.
+   * Below this queue offset, late messages that are due by `untilMs` are delivered. All other late
+   * messages still wait. A message is late if it arrives after its slot has passed. It then waits in
+   * the open slot, and `queueOffset` stays before it. After a clock was ahead, all messages are late,
+   * perhaps for days.
    */
   readonly lateEnd: number;
 }
@@ -111,7 +112,7 @@ export function decode(part: Buffer): SavedTimers | undefined {
   return isPossible && (saved.readMs > 0 || hasOurs) ? { ...saved, ours: undefined } : undefined;
 }
 
-/** Encodes the checkpoint for slaves: RocketMQ's fields, and the log offset that slaves need first. */
+/** Encodes the checkpoint for slaves. A slave uses it only after its log has reached `logEnd`. */
 export function encodeCheckpoint(
   progress: SafelyDelivered,
   files: Pick<SavedTimers, 'counter' | 'logEnd' | 'savedMs'>,
@@ -124,7 +125,7 @@ export function encodeCheckpoint(
   return bytes;
 }
 
-/** A checkpoint from RocketMQ names no log offset, so `logEnd` is used for it. */
+/** A checkpoint from RocketMQ has no log offset, so the parameter `logEnd` is used instead. */
 export function decodeCheckpoint(bytes: Buffer, logEnd: number): SafelyDelivered | undefined {
   const theirs = decode(bytes);
   const ours = (at: number, fallback = 0): number =>

@@ -66,7 +66,6 @@ export class TimerCounts {
     if (count !== undefined) this.#change(count, -change);
   }
 
-  /** Resets all waiting counts. Call this when no message is waiting. */
   clear(): void {
     for (const count of this.#topics.values()) {
       if (count.waiting !== 0) this.#change(count, -count.waiting);

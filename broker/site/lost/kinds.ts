@@ -35,7 +35,7 @@ export interface LostRecord extends Facts {
 }
 
 interface Kind {
-  /** The pass in which this kind is resent. Recalls go first, although they follow their messages. */
+  /** The pass in which this kind is resent. Recalls are resent before messages, unlike in the log. */
   readonly pass: 'recalls' | 'messages' | 'none';
   readonly fits: (facts: Facts) => boolean;
 }

@@ -8,7 +8,7 @@ import type { AppendStore, QueueStore, SearchStore } from '../../../store/mod.ts
 import { findMessage } from '../../storing/store-message.ts';
 import { classify, hasCopies, type LostRecord } from './kinds.ts';
 
-/** Search limits for one key, which a whole batch may share. Beyond them, duplicates are possible. */
+/** Search limits for one key, which a whole batch may share. If one is hit, duplicates are possible. */
 const SEARCH_MAX = { messages: 16_384, bytes: 32 * 1024 * 1024, words: 8, values: 64 };
 
 export class KnownMessages {

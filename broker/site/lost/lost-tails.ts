@@ -43,7 +43,7 @@ export class LostTails {
     for (const tail of this.#tails) this.#enqueue(() => this.#survey(tail));
   }
 
-  /** An unread tail counts as one message, so that the operator does not remove the group. */
+  /** A tail counts as one message until it is surveyed, so that the operator keeps the group. */
   get messageCount(): number {
     return this.list().reduce((sum, { summary }) => sum + (summary?.messages ?? 1), 0);
   }
@@ -75,7 +75,7 @@ export class LostTails {
     return this.#replication.store.rawLog.lostFiles;
   }
 
-  /** Omits a tail in the log if the log has continued after it, as after a promotion of this site. */
+  /** Omits an unsaved tail if the log has changed since, for example after this site was promoted. */
   get #all(): Tail[] {
     return this.#tails.filter(
       ({ place, range }) => place === 'copy' || isSame(range, this.#rangeFrom(range.from)),
@@ -92,7 +92,6 @@ export class LostTails {
     return { epoch: Math.max(0, epochs.at(end - 1)?.epoch ?? 0), from, end };
   }
 
-  /** See `keepTail` of the follower. */
   #keep(from: number): string | undefined {
     const range = this.#rangeFrom(from);
     const known = this.#newest && isSame(this.#newest.tail.range, range) ? this.#newest : undefined;

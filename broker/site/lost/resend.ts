@@ -41,7 +41,7 @@ import { idOf, KnownMessages, originOf } from './known-messages.ts';
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
 /** A message in these topics is not committed yet. */
 const UNDECIDED = [HALF_TOPIC, TRANSACTION_EXPIRED_TOPIC];
-/** The store sets these properties. */
+/** Properties that are removed before a resend, because the store sets them. */
 const PLACES = [PROPERTY.INNER_NUM, PROPERTY.INNER_BASE, PROPERTY.INNER_MULTI_QUEUE_OFFSET];
 
 export interface ResendParts {
@@ -74,7 +74,7 @@ export async function storeLost(parts: ResendParts, records: Buffer): Promise<Re
     const { stays, text } = RESEND_OUTCOMES[outcome];
     if (stays) problems.set(lost.topic, text);
   }
-  // A write that has failed meanwhile has dropped its messages.
+  // Check again, because a write that failed meanwhile has dropped its messages.
   if (!store.isWritable) requirePutOk('notWritable', config);
   await journal().safe();
   return { counts, problems };
@@ -104,7 +104,7 @@ function hasQueue({ mapping, queuesMax }: Topic, { queueId }: LostRecord): boole
   return parts.some((part) => part.bname === mapping.bname && part.queueId === queueId);
 }
 
-/** Undefined if the primary does not know the transaction, or has given it up. */
+/** Commits the primary's half message. Undefined if the primary lacks it, or if it has expired. */
 function commitHere(parts: ResendParts, known: KnownMessages, lost: LostRecord) {
   if (!isCommitted(lost)) return undefined;
   const { config, store } = parts.replication;
@@ -138,7 +138,7 @@ function storeCopy(parts: ResendParts, lost: LostRecord, target: Target): Resend
   return status === 'stored' ? 'sent' : 'refused';
 }
 
-/** A message keeps its due time. If that has passed, it goes to its queue at once. */
+/** A message keeps its due time. If that time has passed, the message goes to its queue at once. */
 function destinationOf(
   { delayTopic, replication: { config, runtime }, timerTopic, topics }: ResendParts,
   { kind, record }: LostRecord,

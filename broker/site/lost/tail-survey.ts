@@ -30,7 +30,9 @@ const NOUNS = [
 export class TailSurvey {
   readonly #counts = new Map<LostRecord['kind'], number>();
   readonly #changes = new Set<string>();
-  /** The queue offset of the newest half message of each open transaction, and the reverse. */
+  /**
+   * Open transactions: the queue offset of the newest half message by key. `#open` is the reverse map.
+   */
   readonly #halves = new Map<string, number>();
   readonly #open = new Map<number, string>();
   readonly #totals = { firstMs: 0, lastMs: 0, damagedBytes: 0 };
@@ -77,7 +79,6 @@ export class TailSurvey {
     };
   }
 
-  /** Whether the tail has no messages, changes, recalls or damaged bytes. */
   get isEmpty(): boolean {
     const { changes, damagedBytes, hasRecalls, messages } = this.summary;
     return messages + changes.length + damagedBytes === 0 && !hasRecalls;

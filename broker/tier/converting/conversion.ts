@@ -31,7 +31,7 @@ export interface ConversionParts {
   readonly tierFolder: string;
   readonly acceptsLosses: boolean;
   readonly open: () => Promise<Bucket>;
-  /** Called with progress messages, and with a message about everything that is not converted. */
+  /** Prints a line for the user: progress, or something that is not converted. */
   readonly tell: (line: string) => void;
 }
 

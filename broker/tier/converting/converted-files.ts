@@ -80,7 +80,6 @@ export class ConvertedFiles implements AsyncDisposable {
     }
   }
 
-  /** Where each queue ends in the catalog. */
   async readLastTable(): Promise<QueueRows> {
     const last = this.#catalog.filesInUse.at(-1);
     return last === undefined ? new Map() : await this.#history.readTable(last);

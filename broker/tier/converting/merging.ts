@@ -14,7 +14,6 @@ const ROUND_MS = 3_600_000;
 
 interface Cursor extends Span {
   next: number;
-  /** The store time of the message at `next`. */
   nextMs: number;
 }
 

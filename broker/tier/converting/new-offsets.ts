@@ -11,7 +11,7 @@
  */
 import { StoreError } from '../../../store/mod.ts';
 
-/** Distance between new offsets, below any record's size. A smaller step crowds the index slots. */
+/** Maximum distance between new offsets; no record is this small. Smaller steps crowd index slots. */
 const STEP_MAX = 64;
 
 export interface OffsetRoom {

@@ -7,7 +7,6 @@ import type { StoppedStore } from '../../../store/mod.ts';
 import { type QueueRow, type QueueRows, queueKey, topicKey } from '../directory.ts';
 import { type TieredQueue, TieredQueueReader } from './rocketmq-tier.ts';
 
-/** The messages of a queue from the offset `first` to before `end`. */
 export interface Span {
   readonly queue: TieredQueue;
   readonly first: number;

@@ -59,11 +59,11 @@ export class Retention {
 }
 
 function usualOf(settings: ReadonlyMap<string, string>): { hours: number; source: string } {
-  // Java treats every other word as false.
+  // Java treats every word other than "true" as false.
   if ((settings.get('tieredStoreDeleteFileEnable') ?? 'true').toLowerCase() !== 'true') {
     return { hours: HOURS_MAX, source: 'tieredStoreDeleteFileEnable=false' };
   }
-  // RocketMQ ignores a value that is no number.
+  // RocketMQ ignores a value that is not a number.
   const stated = settings.get('tieredStoreFileReservedTime') ?? '';
   const hours = /^[+-]?\d+$/.test(stated) ? Number(stated) : ROCKETMQ_HOURS;
   return { hours, source: `tieredStoreFileReservedTime=${hours}` };

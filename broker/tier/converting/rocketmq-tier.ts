@@ -53,7 +53,6 @@ export interface RocketmqTier {
   readonly reservedHours: ReadonlyMap<string, number>;
 }
 
-/** `root` is the option `tieredStoreFilePath`. Throws `StoreError`. */
 export function readRocketmqTier(disk: Disk, config: Names, root: string): RocketmqTier {
   const table = readTable(disk, `${config.storePathRootDir}/config/tieredStoreMetadata.json`);
   const folder = `${root}/${hashOf(config.brokerClusterName)}_${config.brokerClusterName}`;
@@ -75,7 +74,6 @@ export function readRocketmqTier(disk: Disk, config: Names, root: string): Rocke
   return { queues, reservedHours };
 }
 
-/** Has up to two open files. Its methods throw `DiskError`. */
 export class TieredQueueReader implements Disposable {
   readonly #queue: TieredQueue;
   readonly #topic: Buffer;

@@ -10,12 +10,10 @@ const BLOCK_BYTES = 1024 * 1024;
 interface Block {
   readonly position: number;
   readonly bytes: number;
-  /** The log offset at which the next block begins. */
   readonly end: number;
 }
 
 export class StagedLog {
-  /** The range of log offsets. */
   readonly start: number;
   end: number;
   bytes = 0;

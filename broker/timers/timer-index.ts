@@ -32,14 +32,12 @@ export interface TimerIndexParts {
   readonly forgetFrom: (logEnd: number, next: number) => void;
 }
 
-/** A message that was just put on the wheel. */
 export interface Arrival {
   readonly timed: TimedMessage;
   readonly slotMs: number;
   readonly logOffset: number;
 }
 
-/** The ends of the log and of the timer topic. */
 interface Ends {
   readonly log: number;
   readonly queue: number;
@@ -52,7 +50,9 @@ const SEARCHED_AT_ONCE = 8;
 export class TimerIndex {
   readonly #parts: TimerIndexParts;
   readonly #reader: MessageReader;
-  /** Where the log and the topic ended after a loss. The lost messages' units must still be removed. */
+  /**
+   * Where the commit log and the timer topic ended after a loss. The lost units must still be removed.
+   */
   #lostFrom: Ends | undefined;
   /** Offset in the timer topic of the next message to put on the wheel. */
   next = 0;
@@ -88,7 +88,7 @@ export class TimerIndex {
     return this.next >= queue.maxOffset || queue.logOffsetOf(this.next) >= logOffset;
   }
 
-  /** Log offset of the oldest waiting message. While the search for it runs, an earlier offset. */
+  /** Log offset of the oldest waiting message. If the search is not finished, a lower offset. */
   neededFrom(): number {
     const { delivered, precisionMs, timerLog } = this.#parts;
     const { readMs, untilMs } = delivered();
@@ -107,7 +107,9 @@ export class TimerIndex {
     return next < queue.maxOffset ? queue.logOffsetOf(next) : Number.POSITIVE_INFINITY;
   }
 
-  /** The log has lost its messages from `log` on. Call `removeLost` before the next `follow`. */
+  /**
+   * Notes that the commit log has lost its end, from offset `log`. Call `removeLost` before `follow`.
+   */
   noteLoss(log: number): void {
     const { log: logEnd = log, queue = this.queue.maxOffset } = this.#lostFrom ?? {};
     this.#lostFrom = {
@@ -285,7 +287,7 @@ export class TimerIndex {
     else timerLog.cut(done);
   }
 
-  /** Finds `next` from the last unit. This is needed if RocketMQ wrote the files. */
+  /** Derives `next` from the last unit, because RocketMQ does not save `next`. */
   #readNext(fallback: number): void {
     const { timerLog } = this.#parts;
     const last: Unit | undefined = timerLog.read(timerLog.before(timerLog.end));

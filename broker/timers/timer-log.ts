@@ -33,7 +33,6 @@ export interface Unit {
   readonly previous: number;
   readonly flags: number;
   readonly storedMs: number;
-  /** The slot in which the message waits. */
   readonly slotMs: number;
   readonly logOffset: number;
   readonly size: number;
@@ -109,7 +108,7 @@ export class TimerLog {
     return position;
   }
 
-  /** Undefined if there is no valid unit. */
+  /** Returns undefined if there is no valid unit at `position`. */
   read(position: number): Unit | undefined {
     if (position < this.start || position + UNIT_BYTES > this.#end) return undefined;
     if (position >= this.#writtenEnd) return decode(this.#staged, position - this.#writtenEnd);
@@ -155,14 +154,13 @@ export class TimerLog {
     }
   }
 
-  /** The position of the unit before `position`. */
   before(position: number): number {
     if (position <= this.start) return -1;
     if (position % this.#fileBytes !== 0) return position - UNIT_BYTES;
     return position - this.#fileBytes + (this.#unitsPerFile - 1) * UNIT_BYTES;
   }
 
-  /** Removes the units from `end` on. RocketMQ would treat any remains of them as valid. */
+  /** Erases the units from `end` on, also in the files, where RocketMQ would treat them as valid. */
   cut(end: number): void {
     this.#windowEnd = 0;
     if (end >= this.#writtenEnd && end <= this.#end) {
@@ -249,7 +247,7 @@ export class TimerLog {
     return Math.floor((this.#fileBytes - BLANK_BYTES) / UNIT_BYTES);
   }
 
-  /** Whether the rest of the file at `position` is blank. */
+  /** Whether `position` is after the file's last unit, where the blank unit begins. */
   #isLastOfFile(position: number): boolean {
     return position % this.#fileBytes === this.#unitsPerFile * UNIT_BYTES;
   }

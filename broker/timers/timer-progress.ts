@@ -5,7 +5,6 @@
  */
 import { type Delivered, limitTo, type SafelyDelivered } from './timer-check.ts';
 
-/** The log offsets that decide what is settled. */
 export interface SafeEnds {
   readonly flushedEnd: number;
   readonly confirmOffset: number;
@@ -32,12 +31,11 @@ export class TimerProgress {
     return this.#settled;
   }
 
-  /** The master's progress, while this broker's log is not yet safe up to that point. */
+  /** The master's progress, until this broker's log is safe up to that progress. */
   get adopted(): SafelyDelivered | undefined {
     return this.#adopted;
   }
 
-  /** Whether the current progress is settled. */
   get isSettled(): boolean {
     return this.#now === this.#settled && this.#settling === undefined;
   }
@@ -46,7 +44,9 @@ export class TimerProgress {
     this.#now = delivered;
   }
 
-  /** Called when delivery stops. If this broker is re-elected with the same log, it resumes here. */
+  /**
+   * Called when delivery stops. If this broker is re-elected with the same log, it resumes from `now`.
+   */
   stop(): void {
     if (this.#now === this.#settled) return;
     this.#settling = this.#now;

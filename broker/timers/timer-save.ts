@@ -25,7 +25,7 @@ export interface TimerSaveParts {
   readonly check: TimerCheck;
   readonly progress: TimerProgress;
   readonly intervalMs: () => number;
-  /** Whether RocketMQ would deliver a message again if it started from this progress. */
+  /** Whether RocketMQ would deliver a message again if it started from the progress `saved`. */
   readonly isBehind: (saved: SafelyDelivered) => boolean;
   /** Offset in the timer topic of the next message for the wheel; undefined if saving must wait. */
   readonly next: () => number | undefined;
@@ -52,12 +52,11 @@ export class TimerSave {
     return this.#isSaving;
   }
 
-  /** Number of times that the progress was saved. */
   get counter(): number {
     return this.#counter;
   }
 
-  /** Must be called after each change. */
+  /** Schedules a round. Call this after each change. */
   changed(): void {
     if (this.#timer !== undefined || this.#isStopped) return;
     this.#timer = this.#parts.clock.after(this.#parts.intervalMs(), () => {
@@ -95,7 +94,6 @@ export class TimerSave {
     }
   }
 
-  /** Waits for the running round, and saves everything a last time. */
   async finish(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -120,7 +118,7 @@ export class TimerSave {
       for (const file of timerLog.takeUnsynced()) await durable(file);
       while (!wheel.writeSome(PAGES_AT_ONCE)) await endOfTurn(this.#parts.clock);
       if (wheel.file !== undefined) await durable(wheel.file);
-      // The progress has gone back meanwhile.
+      // Skip `timercheck` if it was written meanwhile, because the progress has gone back.
       if (saved.counter !== this.#counter) return this.changed();
       for (const file of this.#parts.check.write(saved)) await durable(file);
       this.durable = settled;

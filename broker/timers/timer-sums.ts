@@ -55,7 +55,6 @@ export class TimerSums {
     }
   }
 
-  /** Syncs the folder, and returns the files to sync. */
   prepareSync(starts: readonly number[]): OpenFile[] {
     if (!this.#isFolderSynced) this.#disk.syncFolder(this.#folder);
     this.#isFolderSynced = true;
@@ -87,13 +86,12 @@ export class TimerSums {
   }
 }
 
-/** Whether the unit at `at` matches its checksum, or has no checksum. */
 export function hasSum(units: Buffer, at: number, sums: Buffer): boolean {
   const sum = readInt(sums, placeOf(at));
   return sum === 0 || sum === hashWords(units, at, UNIT_BYTES);
 }
 
-/** Returns 0 for zeros. Any change of one word of 4 bytes changes the hash. */
+/** Returns 0 if all bytes are 0. Changing any single 4-byte word changes the hash. */
 export function hashWords(from: Buffer, at: number, bytes: number): number {
   let sum = 0;
   for (let word = at; word < at + bytes; word += 4) {

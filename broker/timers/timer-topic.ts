@@ -42,7 +42,6 @@ export class TimerTopic {
     this.#shares = new SlotShares(parts.config, parts.tenants, queueEnd);
   }
 
-  /** Throws if the message requests a delivery time that is not allowed. */
   require(properties: PropertyLookup): void {
     const request = timeRequest(properties);
     if (request === undefined) return;

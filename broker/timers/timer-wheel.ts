@@ -1,5 +1,5 @@
 /**
- * The file `timerwheel` covers two weeks in slots. Each slot points to its messages in the timer log:
+ * The file `timerwheel` has two weeks of 1 s slots. Each points to its messages in the timer log:
  *
  *     i64 start of the slot, divided by its length | i64 first unit | i64 last unit
  *     i32 number of messages, minus the recalled ones | i32 kept as it is
@@ -36,7 +36,7 @@ export class TimerWheel {
   #file: OpenFile | undefined;
   readonly #pages = new Map<number, Buffer>();
   #changed = new Set<number>();
-  /** The pages that the running round must still write. Each is copied before it is changed. */
+  /** The pages that the running round must still write. A page is copied before it is changed. */
   readonly #taken = new Map<number, Buffer>();
   #sum = 0;
   /** The sums of the pages in the file; undefined until the file is loaded or cleared. */
@@ -69,13 +69,11 @@ export class TimerWheel {
     return at < 0 ? NONE : readLong(this.#page(slotMs), at + LAST_AT);
   }
 
-  /** Messages in a slot, minus the recalled messages. */
   countOf(slotMs: number): number {
     const at = this.#find(slotMs);
     return at < 0 ? 0 : this.#page(slotMs).readInt32BE(at + COUNT_AT);
   }
 
-  /** Messages in the slots from `startMs` to `endMs`. */
   countBetween(startMs: number, endMs: number): number {
     let count = 0;
     const lastMs = Math.min(endMs, this.newestMs + this.#precisionMs);
@@ -254,7 +252,6 @@ export class TimerWheel {
   }
 }
 
-/** 0 for a slot that was never used. */
 function hash(bytes: Buffer, at: number): number {
   return hashWords(bytes, at, SLOT_BYTES);
 }

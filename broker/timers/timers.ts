@@ -66,7 +66,6 @@ export interface WaitingMessages {
 const ARRIVALS_AT_ONCE = 1024;
 /** Longest sleep, because the wall clock may be changed meanwhile. */
 const SLEEP_MS_MAX = 1000;
-/** Delay before the next attempt if something cannot be written or read. */
 const RETRY_MS = 100;
 /** How often a new master checks whether its log is safe up to the adopted progress. */
 const SETTLE_MS = 5;
@@ -91,7 +90,9 @@ export class Timers {
   /** Work that comes before everything else, such as opening the files. */
   #preparation: Generator<void> | undefined;
   #isOpen = false;
-  /** A slave needs its master's progress first, or it would treat all delivered messages as late. */
+  /**
+   * Whether the progress is known. A slave waits for it, or it would treat delivered messages as late.
+   */
   #knowsProgress: boolean;
   #isMaster = false;
   #isClosed = false;
@@ -171,7 +172,6 @@ export class Timers {
     store.observe({ topic: TIMER_TOPIC, onArrival: () => this.#onArrival() });
   }
 
-  /** Begins to follow the timer topic, as master or slave. */
   open(): void {
     if (this.#saved === undefined && this.#check.exists) {
       this.#parts.runtime.log.warn(
@@ -196,7 +196,6 @@ export class Timers {
     this.#isMaster = false;
   }
 
-  /** Called when a queue has new messages. */
   #onArrival(): void {
     if (this.#isOpen || this.#preparation !== undefined) this.#arm(0);
     else if (this.#knowsProgress) this.#prepare();
@@ -218,7 +217,6 @@ export class Timers {
     return logOffset;
   }
 
-  /** Encodes the progress for slaves. */
   checkpoint(progress: SafelyDelivered = this.#settled): Buffer {
     const { clock } = this.#parts.runtime;
     const times = { counter: this.#save.counter, savedMs: clock.wallMs() };
@@ -237,7 +235,9 @@ export class Timers {
     };
   }
 
-  /** For each bound in `seconds`: the number of messages due between the previous bound and it. */
+  /**
+   * For each bound in `seconds`: the number of messages due after the previous bound, up to this one.
+   */
   waitingWithin(seconds: readonly number[]): number[] {
     const nowMs = this.#slotAt(this.#parts.runtime.clock.wallMs());
     const endOf = (bound = 0): number => this.#slotAt(nowMs + bound * 1000);
@@ -269,7 +269,6 @@ export class Timers {
     };
   }
 
-  /** Takes over the checkpoint of the master. */
   adopt(checkpoint: Buffer): void {
     const theirs = decodeCheckpoint(checkpoint, this.#parts.store.writtenEnd);
     if (theirs === undefined || this.#isMaster) return;
@@ -280,7 +279,7 @@ export class Timers {
     this.settleAdopted();
   }
 
-  /** Call it regularly on a slave: its log may have become safe up to the adopted checkpoint. */
+  /** Call this regularly on a slave: its log may have become safe up to the adopted checkpoint. */
   settleAdopted(): void {
     const { settled } = this.#progress;
     this.#progress.settle(this.#parts.store, false);
@@ -437,7 +436,7 @@ export class Timers {
   }
 
   #step(): number {
-    // A new master goes on where its predecessor stopped, as soon as that is safe.
+    // A new master continues from the former master's progress, as soon as its log is safe up to there.
     if (this.#isMaster && this.#progress.adopted !== undefined) {
       this.settleAdopted();
       return SETTLE_MS;
@@ -454,10 +453,10 @@ export class Timers {
   #deliverAndFollow(): number {
     const { copiedEnd } = this.#delivery;
     const waitMs = this.#isMaster ? this.#delivery.deliver() : Number.POSITIVE_INFINITY;
-    // What is lost or damaged is repaired first.
     if (this.#isPreparing) return 0;
     const { next } = this.#index;
-    // Another slot may be open now, and new messages must not be put into an earlier slot.
+    // Record the progress first: another slot may be open now, and new messages must not enter an
+    // earlier one.
     if (this.#isMaster) this.#delivery.noteProgress();
     const mustWait = this.#isMaster ? this.#delivery.isFull : !this.#knowsProgress;
     const canRead = mustWait || this.#index.follow(ARRIVALS_AT_ONCE, this.#arrived);

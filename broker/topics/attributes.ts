@@ -8,9 +8,7 @@ import type { CleanupRule } from '../../store/mod.ts';
 interface Attribute {
   readonly allows: (value: string) => boolean;
   readonly expected: string;
-  /**
-   * The attribute determines the format on disk, so it can be set only when the topic is created.
-   */
+  /** The attribute determines the format on disk, so it can be set only when the topic is created. */
   readonly isFixed?: boolean;
 }
 
@@ -126,7 +124,7 @@ export function cleanupOf(attributes: Attributes): CleanupRule {
   };
 }
 
-/** Why a topic cannot have these attributes together. */
+/** Returns why a topic cannot have these attributes together; undefined if it can. */
 export function findConflict(attributes: Attributes): string | undefined {
   if (!cleanupOf(attributes).isCompacted) return undefined;
   const other = [
@@ -137,7 +135,7 @@ export function findConflict(attributes: Attributes): string | undefined {
   return other && `cleanup.policy=COMPACTION cannot be combined with ${other}`;
 }
 
-/** Why a new topic could not have this attribute; undefined if it could. */
+/** `problem` says why a new topic could not have this attribute; it is undefined if the topic could. */
 export function judgeAttribute(name: string, value: string) {
   return {
     isKnown: Object.hasOwn(known, name),

@@ -1,7 +1,4 @@
-/**
- * Creates topics automatically: for a send to an unknown topic, and for the retries and dead
- * letters of a group.
- */
+/** Creates topics automatically: for a send to an unknown topic, and for retries and dead letters. */
 import { AUTO_CREATE_TOPIC, PERMISSION } from '../../protocol/mod.ts';
 import type { Topic } from './topic.ts';
 import { newTopic } from './topic-config.ts';
@@ -11,7 +8,6 @@ export interface AutoCreateRequest {
   readonly topic: string;
   /** The topic whose settings are copied, usually TBW102. */
   readonly defaultTopic: string;
-  /** Maximum number of queues, as requested by the producer. */
   readonly queues: number;
   readonly topicSysFlag: number;
 }

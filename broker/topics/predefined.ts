@@ -47,7 +47,6 @@ export function predefinedTopics(config: BrokerConfig): TopicConfig[] {
   ];
 }
 
-/** All topics that belong to the broker: the topics above, and the topics that it creates on demand. */
 export function ownTopics(config: BrokerConfig): string[] {
   const predefined = predefinedTopics(config).map(({ topicName }) => topicName);
   return [...new Set([...predefined, ...systemTopics])];

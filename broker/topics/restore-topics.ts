@@ -1,7 +1,7 @@
 /**
- * Restores topics that have messages but are missing in `topics.json`, because it was lost or is an
- * older copy. Otherwise their messages would be hidden. They get the settings of a new topic, with
- * as many queues as have messages.
+ * Restores topics that have messages but are missing in `topics.json`, because the file was lost or is
+ * an older copy. Otherwise their messages would be hidden. They get the settings of a new topic, with
+ * enough queues for all their messages.
  */
 import { LIGHT_JOURNAL_TOPIC, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';

@@ -35,7 +35,7 @@ const NO_STORE: StoredTopics = {
   setCleanup: () => undefined,
 };
 
-/** A topic object for permission checks on a name that is no topic. The store never sees the name. */
+/** A `Topic` for permission checks on a name that is not a topic. The store never sees the name. */
 export function unstoredTopic(config: TopicConfig): Topic {
   return new Topic(config, NO_STORE);
 }
@@ -60,7 +60,7 @@ export class Topic {
   isIdempotent: boolean;
   quota: Quota | undefined;
   isLite = false;
-  /** The topic's own retention time. */
+  /** The topic's own retention time; undefined if the default applies. */
   keptMs: number | undefined = undefined;
 
   messagesIn = 0;
@@ -100,10 +100,7 @@ export class Topic {
     this.applyAttributes();
   }
 
-  /**
-   * The store's handle of the topic. It is looked up when first needed, because most topics of a
-   * broker are idle.
-   */
+  /** The store's handle of the topic. It is looked up on first use, because most topics are idle. */
   get stored(): StoredTopic {
     if (this.#stored === undefined || this.#stored.isRemoved) {
       this.#stored = this.#store.topic(this.name);

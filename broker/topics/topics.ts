@@ -71,10 +71,7 @@ export class Topics {
     return this.#byName.get(name);
   }
 
-  /**
-   * Finds the topic with the name `buffer[start, end)`. Used for every send, so it creates no
-   * string.
-   */
+  /** Finds the topic named `buffer[start, end)`. It runs for every send, so it creates no string. */
   findBytes(buffer: Buffer, start: number, end: number): Topic | undefined {
     const table = this.#table;
     const mask = table.length - 1;
@@ -103,7 +100,6 @@ export class Topics {
     this.#listeners.push(listener);
   }
 
-  /** Throws a `Failure` if these topics add more topics or queues than the limits allow. */
   requireRoom(wanted: readonly WantedTopic[], creator: Creator): void {
     if (creator !== 'move') this.requireOfTenants(wanted);
     let [size, queueCount] = [this.size, this.#queueCount];
@@ -172,7 +168,7 @@ export class Topics {
     });
   }
 
-  /** Called when the broker's permission changes, which limits all topics. */
+  /** Also called when the broker's permission changes, because that permission limits all topics. */
   bumpVersion(): void {
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;

@@ -2,8 +2,8 @@
  * The spans that a broker adds to the traces of messages. Each is a child of the sender's span, and no
  * message is changed. A single message without a sampled context causes no allocation.
  *
- * The span of an appended record ends when the record is as safe as its sender has asked. At most
- * `OPEN_MAX` spans stay open; beyond that, the oldest ends with an error.
+ * The span of an appended record ends when the record is as safe as its sender has asked. If more than
+ * `OPEN_MAX` spans are open, all of them end with an error.
  */
 import {
   BatchCursor,
@@ -50,7 +50,6 @@ interface OpenSpan extends Omit<Span, 'endMs'> {
   readonly openedWallMs: number;
 }
 
-/** Why the broker has copied a message. */
 interface Cause {
   /** The group that failed to consume the message. Absent for a delayed message that became due. */
   readonly group?: string;
@@ -104,7 +103,7 @@ export class MessageSpans {
     this.#note(context, input, output, 0);
   }
 
-  /** Gives the reason for the copy that was appended last: a due message, a retry or a dead letter. */
+  /** Starts the span of the copy that was appended last: a due message, a retry or a dead letter. */
   copied({ group, dueMs }: Cause): void {
     const last = this.#copy;
     if (last === undefined) return;
@@ -188,7 +187,6 @@ export class MessageSpans {
     });
   }
 
-  /** Called when ranges of the log are sent to a consumer. */
   pulled({ spans, starts, lengths }: QueueRead, group: string, client: Address): void {
     if (this.#records.isEmpty) return;
     for (let span = 0; span < spans; span++) {
@@ -300,7 +298,9 @@ function placeOf({ queueOffset, retries }: TracedRecord): Attributes {
   return { 'gantry.queue_offset': queueOffset, 'gantry.retries': retries };
 }
 
-/** Consumers send retries themselves if a send-back fails, and always if they consume in order. */
+/**
+ * A client's send can be a retry: consumers do that if a send-back fails, or if they consume in order.
+ */
 function purposeOf(topic: string): Pick<Span, 'operation' | 'group'> {
   if (!isDerivedTopic(topic)) return { operation: 'store' };
   const group = topic.slice(topic.indexOf('%', 1) + 1);

@@ -46,7 +46,6 @@ export class TracedRecords {
     return low;
   }
 
-  /** The record at `index`, if it begins before `logEnd`. */
   findBefore(index: number, logEnd: number): TracedRecord | undefined {
     const record = index < this.#records.length ? this.#records[index] : undefined;
     return record !== undefined && record.logOffset < logEnd ? record : undefined;

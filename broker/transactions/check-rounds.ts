@@ -60,7 +60,6 @@ export class CheckRounds {
   readonly #halves: HalfMessages;
   readonly #ends: Ends;
   readonly #checks: ProducerChecks;
-  /** The size of the messages that were read for checks in this turn. */
   #readBytes = 0;
   #timer: Timer | undefined;
   /** The half messages that are still to be checked in this round. */
@@ -83,7 +82,6 @@ export class CheckRounds {
     this.#timer = this.#parts.clock.after(ms, () => this.#check());
   }
 
-  /** Asks the producers of transactions that are open for too long, some of them in each call. */
   #check(): void {
     const { clock, config } = this.#parts;
     const nowMs = clock.wallMs();
@@ -97,7 +95,8 @@ export class CheckRounds {
       if (isOver) {
         this.#round = undefined;
         nextMs = config.transactionCheckInterval;
-        // Save the progress, because a former master's outdated progress would delay retention.
+        // Save the progress even if nothing ended: a former master's outdated progress would delay
+        // retention.
         this.#ends.saveProgress();
       } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
         nextMs = config.transactionTimeOut;
@@ -129,7 +128,7 @@ export class CheckRounds {
     const properties = parseProperties(message.properties);
     const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
     if (checks === 0 && ageOf(half, nowMs) < immunityMs(properties)) return true;
-    // After a restore, the age restarts, because the producer was not asked since the backup.
+    // After a restore, count the age from the restore: the producer was not asked since the backup.
     const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
     const bornMs = Math.max(Number(message.bornTimestamp), restoredMs);
     const hasExpired = bornMs < store.expiry.cutoffMs(usualRetentionHours(config) * HOUR_MS);
@@ -168,7 +167,10 @@ export class CheckRounds {
     return true;
   }
 
-  /** The copies up to the last one that escaped to another group. Later copies may have come back. */
+  /**
+   * The copies up to the last one that escaped to another group. Later copies may have come back from
+   * it.
+   */
   #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
     const { escaped } = this.#parts;
     const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));
@@ -181,7 +183,7 @@ export class CheckRounds {
    */
   #ask(half: HalfMessage, message: DecodedRecord, properties: Buffer): boolean {
     const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
-    // A producer that answers at once must find the copy in its queue.
+    // Ask only when the copy is safe: a producer that answers at once must find the copy in its queue.
     const bytes = message.body.length + properties.length;
     const copy = { ...message, topic, properties };
     const isStored = this.#ends.storeAgain(copy, [half.queueOffset], (place) => {

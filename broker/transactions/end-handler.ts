@@ -109,7 +109,9 @@ function requireSame({ lostOffsets }: EndParts, header: Header, half: DecodedRec
   }
 }
 
-/** After the producer's immunity time, only its answer to a check is accepted. */
+/**
+ * If the producer set an immunity time and that time is over, only its answer to a check is accepted.
+ */
 function requireInTime(
   { clock, config }: EndParts,
   { fromTransactionCheck: isAnswer = false }: Header,

@@ -25,13 +25,12 @@ import { logOffsetFrom } from '../storing/message-reader.ts';
 
 /** RocketMQ keeps its progress in both topics as the offsets of this group. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
-/** The id of the only queue of each of the two topics. */
 const QUEUE = 0;
-/** The indexes of both topics for the reader. */
+/** The indexes of the two topics in `reader`. */
 const [HALVES, OPERATIONS] = [0, 1];
 /**
  * Limits memory, as millions of transactions may end while one stays open. Once there are this many
- * `Operation` entries, each further entry covers this many operations.
+ * `Operation` entries, each further entry covers this many messages of the operation topic.
  */
 const OPERATIONS_SHARED = 1024;
 
@@ -170,7 +169,6 @@ export class HalfMessages {
     return Math.max(0, nextOffset - this.reader.nextOf(HALVES));
   }
 
-  /** The queue offset of the first half message that is not read yet. */
   get readEnd(): number {
     return this.reader.nextOf(HALVES);
   }
@@ -183,10 +181,7 @@ export class HalfMessages {
     return this.#open.values();
   }
 
-  /**
-   * Queue offsets of all copies of a message; empty if its transaction has ended. `key` comes from
-   * `keyOf`.
-   */
+  /** Queue offsets of all copies of the message with this key (`keyOf`); empty if it has ended. */
   copiesOf(key: string): readonly number[] {
     return this.#copies.get(key)?.slice() ?? [];
   }
@@ -265,8 +260,9 @@ export class HalfMessages {
   }
 
   /**
-   * Finds where to begin reading operations: no later than the first operation after the first half
-   * message to read. The operations' saved progress may be newer than that of the half messages.
+   * Finds where to begin reading the operation topic: no later than the first operation that was stored
+   * after the first needed half message. The saved progress of the operation topic is not enough,
+   * because it may be newer than that of the half topic.
    */
   #firstNeededOperation(): number {
     const firstHalf = this.neededFrom();
@@ -299,12 +295,10 @@ export function ageOf({ storeTimestamp }: HalfMessage, nowMs: number): number {
   return Math.abs(nowMs - storeTimestamp);
 }
 
-/** The fields that describe a half message in log lines. */
 export function factsOf({ key, topic }: HalfMessage) {
   return { topic, key: key.slice(key.indexOf('\0') + 1) };
 }
 
-/** The topic that the consumers of a half message read. */
 export function topicOf(properties: PropertyLookup): string {
   return properties.get(PROPERTY.REAL_TOPIC) ?? TRANSACTION_EXPIRED_TOPIC;
 }

@@ -13,7 +13,7 @@ import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 
-/** Whether this is a half message. A retry is not: it has left the original message's transaction. */
+/** Whether this is a half message. A retried message is not, although it still has the property. */
 export function isHalf(properties: PropertyLookup, reconsumeTimes: number): boolean {
   const isTransactional = properties.get(PROPERTY.TRANSACTION)?.toLowerCase() === 'true';
   return isTransactional && !(reconsumeTimes > 0 && delayLevelOf(properties) > 0);

@@ -38,7 +38,7 @@ const SENDER_CHECKS_MAX = 2;
 const PENDING_BYTES_MAX = 1_048_576;
 /** How long checks wait for a producer that does not read. */
 const READ_MS_MAX = 1000;
-/** A producer with more unsent bytes than this is not asked. Twice as many close its connection. */
+/** A producer with more unsent bytes than this is not asked. At twice as many, it is disconnected. */
 const UNSENT_BYTES_MAX = 8_388_608;
 
 export class ProducerChecks {
@@ -52,7 +52,6 @@ export class ProducerChecks {
     this.#parts = parts;
   }
 
-  /** Whether further checks must wait for earlier ones. */
   mustWait(): boolean {
     const isLate = this.#parts.clock.monotonicMs() > this.#readUntilMs;
     for (const reader of this.#readers) {
@@ -72,7 +71,6 @@ export class ProducerChecks {
     this.#storingBytes += bytes;
   }
 
-  /** Nothing happens if no producer of the group is connected. */
   ask(half: DecodedRecord): void {
     const { clock, producers, random } = this.#parts;
     const properties = parseProperties(half.properties);

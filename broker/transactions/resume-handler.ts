@@ -1,7 +1,4 @@
-/**
- * RESUME_CHECK_HALF_MESSAGE: an operator restarts the checks of a half message, even if it was
- * given up because no producer had answered.
- */
+/** RESUME_CHECK_HALF_MESSAGE: restarts the checks of a half message, even if it was given up. */
 import {
   type brokerRequests,
   type DecodedRecord,

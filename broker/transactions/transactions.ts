@@ -69,7 +69,6 @@ export interface TransactionParts {
   readonly producers: Producers;
   readonly intake: Intake;
   readonly logTables: LogTables;
-  /** Asks the server to run the end-of-turn work. */
   readonly schedule: () => void;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
@@ -104,10 +103,10 @@ export class Transactions implements LogTable {
   #isRunning = false;
   /** Whether the note for `#unnoted` must still be appended. */
   #mustNote = false;
-  /** Whether the progress may have moved, and whether an earlier progress is waiting to become safe. */
+  /** Whether the progress may have moved, and whether an earlier progress waits to become safe. */
   #hasMoved = false;
   #isSaving = false;
-  /** Progress that is saved after the next flush, or a power cut could keep it but lose its commits. */
+  /** Progress that is saved after the next flush. If saved earlier, it could outlive its commits. */
   #unflushed: { readonly progress: Progress; readonly logEnd: number } | undefined;
   /** The commit whose note was missing. Kept after the note is added, as the log may lose the note. */
   #unnoted: UnnotedCommit | undefined;
@@ -222,7 +221,7 @@ export class Transactions implements LogTable {
     if (!this.#catchUp()) return false;
     const { queueOffset, logOffset } = half;
     const halves = this.#halves;
-    // A new master may not have confirmed the half message yet, and would treat it as ended.
+    // A new master may not have confirmed the half message yet. Refuse, or it would count as ended.
     const { store } = this.#parts;
     const queue = store.topic(HALF_TOPIC).queue(0);
     const { maxOffset, nextOffset } = queue;
@@ -290,7 +289,9 @@ export class Transactions implements LogTable {
     );
   }
 
-  /** Whether only the last quarter of the limit is left. It is for topics with few transactions. */
+  /**
+   * Whether only the last quarter of the limit is left, which is kept for topics with few transactions.
+   */
   get isNearlyFull(): boolean {
     return this.#halves.size >= (this.#openMax * 3) / 4;
   }
@@ -321,8 +322,8 @@ export class Transactions implements LogTable {
   }
 
   /**
-   * Catches up with the transactions that the former master ended last. Returns false if that is
-   * not possible yet: a decision could then repeat a commit.
+   * Adds a note that the former master's last commit may lack. Returns false if that is not possible
+   * yet, or if not all ends are read: a decision could then repeat a commit.
    */
   #catchUp(): boolean {
     if (this.#parts.escaped.isAwaited || !this.#halves.knowsAllEnds()) return false;
@@ -356,10 +357,7 @@ export class Transactions implements LogTable {
     return timed ?? delayTopic.route(target, properties);
   }
 
-  /**
-   * Stores `outcome`, and notes in the operation topic that the transaction with these copies has
-   * ended. The log has both or neither.
-   */
+  /** Stores `outcome` and the note that ends these copies. The log gets both or neither. */
   #end(copies: readonly number[], outcome: readonly WholeMessage[]): boolean {
     if (!this.#storeNote(copies, outcome)) return false;
     changeState(() => this.#halves.end(copies, this.#parts.intake.output.queueOffset));

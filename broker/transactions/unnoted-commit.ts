@@ -12,7 +12,7 @@ export interface UnnotedCommit {
   readonly halvesEnd: number;
 }
 
-/** Call this only if a transaction may be open, because after a cut it reads the last log file. */
+/** Call this only if a transaction may be open: after a cut of the log, it reads the whole last file. */
 export function findUnnotedCommit(store: QueueStore): UnnotedCommit | undefined {
   const last = findMessage(store, store.rawLog.lastRecord() ?? -1);
   if (last === undefined) return undefined;

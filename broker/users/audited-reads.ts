@@ -96,7 +96,7 @@ export class AuditedReads {
     // Skip brokers' reads by offset: replicas use them to compare logs.
     if (topic === undefined || (isByOffset && role === 'broker')) return;
     const person = shown(findNameOfPerson(fields[PERSON]));
-    // Trust only a Super user's person name. Otherwise invented names would create more audit records.
+    // Group by person only for a Super user. Otherwise invented names would create more audit records.
     const reader = { user, person: userType === 'Super' ? person : undefined };
     const ranges = rangesOf(request, fields);
     const summed = isByOffset ? topic : summedAs(store, topics, topic);
@@ -121,7 +121,6 @@ function summedAs(store: QueueStore, topics: Tables['topics'], topic: string): s
   return (isLightName(parent) ? store.light : topics).find(parent) === undefined ? '*' : parent;
 }
 
-/** Empty if the request names no offset. */
 function rangesOf(request: string, fields: Command['fields']): ReadRanges {
   const ranges: ReadRanges = new Map();
   const numberOf = (key: string): number => Number(fields[key]) || 0;

@@ -17,7 +17,9 @@ export interface ClusterGroupParts {
 }
 
 interface Visitor {
-  /** Asks only for this group and its neighbours. Older name servers still list all groups. */
+  /**
+   * If set, asks only for the named group and its neighbours. Older name servers still list all groups.
+   */
   readonly neighboursOf?: string | undefined;
   readonly isStopped: () => boolean;
   /** `groups` lists each group at the site that serves it, unless this broker is at a standby site. */

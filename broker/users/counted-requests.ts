@@ -47,7 +47,7 @@ export function withQuotas<H extends Partial<Handlers<Table>>>(
         const answer = handler(request);
         return answer instanceof Promise ? answer.then(count) : count(answer);
       }
-      // Counted at once: the message is on its way even if the request fails later.
+      // Count first, because the message is on its way even if the request fails later.
       const { logOffset } = parseOffsetMessageId(request.command.fields['msgId'] ?? '');
       quotas.count(undefined, userName, 1, parts.store.findRecord(logOffset)?.length ?? 0);
       return handler(request);

@@ -27,7 +27,6 @@ export function encrypt(key: Buffer, plain: Buffer, random: Random): Buffer {
   return Buffer.concat([start, cipher.getAuthTag(), ...text]);
 }
 
-/** Undefined if the bytes were not made with this key. */
 export function decrypt(key: Buffer, bytes: Buffer): Buffer | undefined {
   if (bytes.length < TEXT_START) return undefined;
   const cipher = createDecipheriv(CIPHER, key, bytes.subarray(0, TAG_START));

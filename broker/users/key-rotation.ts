@@ -74,7 +74,10 @@ export class KeyRotation {
     this.#job.cancel();
   }
 
-  /** False from a start with a wrong key file until the file is fixed. This stops a rolling update. */
+  /**
+   * False if the broker started with a wrong key file, until that is fixed. This stops a rolling
+   * update.
+   */
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
     const hasKeys = this.#findProblem()?.kind !== 'keyMissing';
@@ -203,7 +206,7 @@ export class KeyRotation {
     return id === NO_KEY || this.#keys.find(id) !== undefined;
   }
 
-  /** The needed keys that the file lacks. A removed key still works, but only until a restart. */
+  /** The needed keys that the file lacks. A key that was removed from it works only until a restart. */
   #lacking(neededIds: readonly string[]): string[] {
     const { ids, lostIds } = this.#keys;
     return neededIds.filter((id) => !ids.includes(id) && !lostIds.includes(id));

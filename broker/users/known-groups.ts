@@ -31,7 +31,6 @@ export class KnownGroups {
     this.#table.set(brokerName, isNew ? { cluster, isForgotten: false, version: 0 } : undefined);
   }
 
-  /** The names of the other groups, sorted. */
   names(): string[] {
     const isOther = (name: string) => name !== this.#config.brokerName;
     const all = [...this.#table.entries.keys()].filter(isOther);

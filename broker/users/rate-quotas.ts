@@ -54,7 +54,6 @@ class Credit {
   }
 }
 
-/** The quotas for one direction: sending or receiving. */
 export class RateQuotas {
   readonly #parts: RateQuotaParts;
   readonly #direction: 'send' | 'receive';
@@ -82,7 +81,6 @@ export class RateQuotas {
     );
   }
 
-  /** Throws a `Failure` that names the quota which is used up. */
   requireCredit(topic: Limited, userName: string): void {
     if (topic !== undefined) this.#require(topic.quota, 'topic', topic.name);
     this.#require(this.#ofUser(userName), 'user', userName);

@@ -19,7 +19,7 @@ type Field = (typeof FIELDS)[number];
 
 /** Matches an encrypted password, which is longer than any password that a request can set. */
 const ENCRYPTED = new RegExp(`^${PASSWORD_PREFIX}(${KEY_ID}):.{256}`);
-/** Passwords are padded to this length. That hides their length, and makes the result long enough. */
+/** Passwords are padded to this length. That hides their length, and makes them match `ENCRYPTED`. */
 const PADDED_LENGTH = 160;
 const STATUS_MARK = '!';
 
@@ -130,7 +130,6 @@ export function passwordVersionsOf({ versions }: StoredUser): Map<string, number
   return new Map(FIELDS.map((field) => [field, versions?.get(field) ?? 0]));
 }
 
-/** One key id for each password of the user. */
 export function keyIdsOf(stored: StoredUser): string[] {
   return FIELDS.flatMap((field) => stored[field] ?? []).map(keyIdOf);
 }

@@ -149,7 +149,7 @@ function created(parts: UserParts, name: string, settings: UserInfo): Change {
   return { user: changed(parts, blank, settings) };
 }
 
-/** Only a warning, because the issuer may be configured later, or be known only to proxies. */
+/** An unknown issuer is only a warning: it may be configured later, or be known only to proxies. */
 function warnOfIssuer({ config, disk }: UserParts, body: Buffer): { remark?: string } {
   const { tokenSubject } = userInfo.decode(body);
   const reason = tokenSubject && whyNoIssuer(disk, config.tokenIssuersPath, tokenSubject);
@@ -157,8 +157,8 @@ function warnOfIssuer({ config, disk }: UserParts, body: Buffer): { remark?: str
 }
 
 /**
- * Whether other groups may have copied a change here already. Tools send it to each group in turn, and
- * the request must still succeed.
+ * Whether a change may be here already, copied from another group. Tools send a change to each group in
+ * turn, and the request must succeed even then.
  */
 function mayHaveCopies({ sharing }: UserParts): boolean {
   return sharing.groups.names().length > 0;

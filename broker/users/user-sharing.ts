@@ -68,7 +68,7 @@ export class UserSharing {
   #process: string | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
-  /** Whether to ask all groups, because several refused in the last round and may block a change. */
+  /** Whether to ask all groups, because so many neighbours refused that a change may not get through. */
   #asksAll = false;
   /** Whether fetched passwords were dropped because there is no key file. */
   #hasDroppedPasswords = false;
@@ -91,7 +91,7 @@ export class UserSharing {
     return [...this.#parts.users.keyIds, ...this.groups.keyIds].filter((id) => id !== NO_KEY);
   }
 
-  /** Why this broker must not store a password. */
+  /** Why this broker must not store a password; undefined if it may. */
   findKeyRefusal(): string | undefined {
     return this.#parts.users.passwords.keys.findRefusal(this.keyIds, this.groups.encrypting);
   }
@@ -121,7 +121,6 @@ export class UserSharing {
     if (before === 'start') this.#endRound();
   }
 
-  /** The body of the answer to another group. */
   answer(asked: RequestHeader<typeof brokerRequests, 'COPY_USERS'>): Buffer {
     const { config, runtime, users } = this.#parts;
     const [key] = this.#keys(asked.nonce);
@@ -141,7 +140,7 @@ export class UserSharing {
       keyId: path === '' ? users.keyIds.find((id) => id !== NO_KEY) : current?.id,
       process,
     };
-    // Enable no users for an older asker: after a rollback it may take encrypted text as a password.
+    // An older broker gets no change that enables a user: it may accept encrypted text as a password.
     if (asked.knowsKeys !== true && this.keyIds.length > 0) {
       changes.states = new Map(
         Array.from(changes.states, ([name, state]) => [name, withoutEnabling(state)]),
@@ -295,7 +294,7 @@ export class UserSharing {
     return users.brokerPasswords().map((password) => keyOf(password, config, nonce));
   }
 
-  /** Ignores an error, as the next round retries. A bug is only reported: it would hit every group. */
+  /** Ignores an error, as the next round retries. A bug is only logged, or it would stop every group. */
   readonly #passOver = (error: unknown): undefined => {
     if (EXPECTED_ERRORS.some((kind) => error instanceof kind)) return;
     this.#parts.runtime.internalErrors.contain('fetch users', error);

@@ -80,7 +80,6 @@ export class Users {
     this.#configured = configured;
   }
 
-  /** The ids of the keys that encrypt the stored passwords, sorted. */
   get keyIds(): readonly string[] {
     return [...this.#namesByKey.keys()].sort();
   }
@@ -125,7 +124,10 @@ export class Users {
     return passwordsOf(user).some((one) => isSignedWith(command, one)) ? user : undefined;
   }
 
-  /** Whether anybody may read passwords: RocketMQ's setup where only anonymous proxies check users. */
+  /**
+   * Whether anybody may read passwords, as in a RocketMQ setup where only anonymous proxies check
+   * users.
+   */
   tellsPasswordsToAll(config: BrokerConfig): boolean {
     // Check the options themselves: credentials that cannot be read still count as configured.
     if (config.innerClientAuthenticationCredentials || config.serverUserPath) return false;
@@ -140,8 +142,8 @@ export class Users {
   }
 
   /**
-   * Whether the caller may get the user's password. Proxies need passwords to check signatures. Proxies
-   * have no role if the servers' user is not configured.
+   * Whether the caller may get the user's password. Proxies need passwords to check signatures. If the
+   * servers' user is not configured, a proxy has no role and signs in as a Super user.
    */
   tellsPassword(config: BrokerConfig, user: KnownUser, command: Command): boolean {
     if (user.role !== undefined) return false;
@@ -165,7 +167,6 @@ export class Users {
     throw new Failure('ServiceNotAvailable', `Cannot read the password of ${name}: ${reason}`);
   }
 
-  /** The names of all configured and stored users, sorted. */
   names(): string[] {
     return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();
   }
@@ -232,7 +233,9 @@ export class Users {
     this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
   }
 
-  /** A save makes the old file the fallback copy. If its keys differ, a second save replaces it. */
+  /**
+   * A save makes the old file the fallback copy. If that copy uses an old key, a second save follows.
+   */
   saving(): () => void {
     const { keyIds } = this;
     return () => {

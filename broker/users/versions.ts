@@ -60,7 +60,7 @@ export function initialState(user: StoredUser): UserState {
   return { deleted: 0, user: { ...user, versions } };
 }
 
-/** `ours` with all that is newer in `theirs`. */
+/** Returns `ours` with all parts that are newer in `theirs`. */
 export function merge(ours: UserState, theirs: UserState): UserState {
   const deleted = Math.max(ours.deleted, theirs.deleted);
   const [own, other] = [ours.user, theirs.user].map((user) => afterDeletion(user, deleted));
@@ -107,7 +107,6 @@ export function rulePart(policyType: string, resource: string): string {
   return `${policyType} ${resource}`;
 }
 
-/** Whether the user has a rule, or had a rule that is removed. */
 export function hasHadRules({ versions }: StoredUser): boolean {
   return [...(versions?.keys() ?? [])].some(isRule);
 }

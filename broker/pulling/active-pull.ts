@@ -331,8 +331,7 @@ export class ActivePull extends HeldPull {
     const { canary, connection, offset, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     if (read.bytes > connection.answerBytesMax) {
-      // Send a short refusal instead. The client pulls again only after it has read the earlier
-      // answers.
+      // Send a short refusal instead. The client pulls again only after it has read its answers.
       this.#refuse(new Failure('FlowControl', CROWDED));
       return;
     }

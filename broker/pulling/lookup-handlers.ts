@@ -28,8 +28,7 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
           connection,
           header: { offset },
         } = request;
-        // A replica may read any record. It compares logs this way, and truncates a record that it
-        // cannot get.
+        // A replica may read any record: it compares logs this way, and cuts what it cannot read.
         const record = connection.isReplica
           ? store.rawLog.findRecord(offset)
           : (tiered ?? findMessage(store, offset));

@@ -1,7 +1,4 @@
-/**
- * Encodes the header of a pull's answer from prepared pieces. The bytes are the same as those of
- * `encodeCommand`.
- */
+/** Encodes a pull's answer header from prepared pieces, with the same bytes as `encodeCommand`. */
 import {
   ANSWER_FLAG,
   binaryField,

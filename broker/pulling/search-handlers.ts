@@ -82,8 +82,7 @@ export function searchHandlers(parts: SearchParts): Pick<Handlers<Table>, 'QUERY
       const { isCut, records } = tagged?.isCut
         ? { records: inLog.records, isCut: true }
         : await addTiered(parts, { ...query, isTag, isUnique }, inLog);
-      // A search by id never fails: clients ask all brokers, and one broker's error would hide
-      // another's result.
+      // A search by id never fails: clients ask all brokers, and an error would hide other results.
       if (isCut && records.length === 0 && !isUnique) throw takesTooLong(isTag, query.key);
       const remark = remarkOf(store, { isCut, isTag });
       return answerOf(store, isNewestFirst ? records : records.toReversed(), remark, connection);
@@ -153,8 +152,7 @@ async function queryOf({ config, store, tiering }: SearchParts, header: Header):
   if (last?.topic === header.topic && hasId(last, messageId)) {
     return { ...query, before: logOffset };
   }
-  // `lastKey` is from another broker, so only its hour is usable. Round up, so that no message is
-  // skipped.
+  // `lastKey` is from another broker, so only its hour is usable. Round up, to skip no message.
   return { ...query, endMs: Math.min(query.endMs, hourMs + HOUR_MS) };
 }
 

@@ -29,9 +29,7 @@ export class ConfiguredRoles implements Elections {
     },
   };
   readonly isChosenForBackups = (): boolean => true;
-  /**
-   * When this process started. It identifies the process: an earlier one may have had another log end.
-   */
+  /** This process's start time. It tells slaves of a restart, which may have changed the log's end. */
   readonly startMs: number;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;

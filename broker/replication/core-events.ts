@@ -42,9 +42,7 @@ export interface Facts {
   readonly contact: 'electors' | 'master' | 'none';
   /** The replicas' progress. `ends` lists only the connected replicas. */
   readonly replicas: Reports & { ends(): ReadonlyMap<number, number> };
-  /**
-   * Log offset that every electable broker must have reached, because senders or consumers rely on it.
-   */
+  /** Log offset that every electable broker must have, because senders or consumers rely on it. */
   readonly promisedEnd: number;
   readonly log: Readonly<Record<Watermark, number> & { isFull: boolean }>;
 }

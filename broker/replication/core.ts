@@ -65,9 +65,7 @@ type SavedEpoch = Omit<Extract<Event, { kind: 'epochSaved' }>, 'kind'>;
 interface Office {
   readonly start: number;
   readonly isStandby: boolean;
-  /**
-   * Set while the broker only feeds its replicas: the time when it stops waiting for absent replicas.
-   */
+  /** Set while the broker only feeds its replicas: when it stops waiting for absent replicas. */
   feedsUntilMs: number | undefined;
   readonly policy: SyncStateSetPolicy;
   caughtUp: WantedSet;
@@ -309,8 +307,7 @@ export class ReplicaCore {
 
   #handOverIfDue(office: Office, elapsedMs: number, facts: Facts): Effect[] {
     const { isListed, nowMs, ownId } = facts;
-    // Choose the next higher id, cyclically, so that two full brokers do not pass the role back and
-    // forth.
+    // Choose the next id in a cycle, so that two full brokers do not pass the role back and forth.
     const placeOf = (id: number): number => (id > ownId ? id : id + 2 ** 32);
     // Skip full brokers, which would hand over again. A broker that only feeds accepts any successor.
     const candidates = this.#findCandidates(facts, placeOf).filter(

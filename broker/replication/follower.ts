@@ -87,9 +87,7 @@ export class Follower {
   #role = { epoch: -1, ownId: 0 };
   /** The end of the master's log when this broker last connected; infinite before that. */
   #masterEnd: number = Number.POSITIVE_INFINITY;
-  /**
-   * The snapshot that brings the missing tables ends before this log offset. A new master may cut it.
-   */
+  /** The snapshot with the missing tables ends before this log offset. A new master may cut it off. */
   #tablesEnd = 0;
   /** The end of the last snapshot that a standby has asked for. The standby may not have it yet. */
   #relayedEnd = 0;
@@ -126,9 +124,7 @@ export class Follower {
     this.confirmedByMaster = 0;
   }
 
-  /**
-   * What an election may assume about this log. If the log has caught up, this getter saves that fact.
-   */
+  /** What an election may assume about this log. This getter also notes when the log has caught up. */
   get logState(): LogState {
     // `#masterEnd` covers all records that were confirmed before this broker connected.
     if (this.#parts.store.writtenEnd >= this.#masterEnd) {
@@ -389,8 +385,7 @@ export class Follower {
     // If the logs agree beyond the elected broker's cut, both are copies of the primary's log.
     const { minOffset } = this.#parts.store;
     if (cutOffset !== undefined && from <= Math.max(cutOffset, minOffset)) return true;
-    // The elected broker may have cut its log since it answered. Generations alternate between the
-    // sites.
+    // The elected broker may have cut its log since it answered. Generations alternate between sites.
     if (isStandby === true && own % 2 === generationOf(this.#role.epoch) % 2) return true;
     return generationOf(history?.epochs.at(-1)?.epoch ?? 0) > own;
   }

@@ -195,7 +195,8 @@ export function findSharedEnd(own: OwnLog, master: MasterLog): number | undefine
 }
 
 /**
- * Returns why the log must not be replaced. Allowed are an old log of this group, and a worthless log.
+ * Returns why the log must not be replaced. It may be replaced only if it is an old log of the same
+ * group, or has nothing worth keeping.
  */
 function refuseCopy(own: OwnLog, master: MasterLog, shared?: number): string | undefined {
   if (own.start === own.end) return undefined;

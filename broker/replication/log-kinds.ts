@@ -1,6 +1,4 @@
-/**
- * The rules that differ between replication modes: how logs are compared, and which records must stay.
- */
+/** The rules that differ between replication modes: how to compare logs, and which records to keep. */
 import { type Address, DiskError } from '../../runtime/mod.ts';
 import type { AppendStore, LogStore } from '../../store/mod.ts';
 import { type Epoch, PLAIN_EPOCH } from './epochs.ts';

@@ -19,9 +19,7 @@ const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface SenderOwner extends LogProgress {
   readonly epochs: Epochs;
-  /**
-   * Whether a replica that has accepted the epochs may copy the log. If not, its reports are ignored.
-   */
+  /** Whether a replica that has accepted the epochs may copy the log. If not, it is ignored. */
   admit(replicaId: number): boolean;
   onReport(): void;
   /** Called when the connection ends. `reason` is set if this master closed it. */

@@ -34,9 +34,7 @@ export class MetadataCopy {
   readonly #parts: CopyParts;
   #master: Address | undefined;
   #timer: Timer | undefined;
-  /**
-   * Created at the first `start`, after the files are loaded. A slave starts again when it gets its id.
-   */
+  /** Created at the first `start`, after the files are loaded. A later `start` keeps this object. */
   #copy: CopiedTables | undefined;
   /** The current round. A round with a former master may still wait for its timeout. */
   #round: PolledMaster | undefined;

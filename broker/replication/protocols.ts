@@ -28,9 +28,7 @@ const HISTORY_BYTES = 20;
 const EPOCH_BYTES = 12;
 /** Maximum frame size. RocketMQ's replicas accept no larger frames. */
 const FRAME_BYTES_MAX = 4 * 1024 * 1024;
-/**
- * Limit of a `FrameBuffer`. It exceeds any frame, so it is reached only if the store refuses records.
- */
+/** Limit of a `FrameBuffer`. It exceeds any frame or record, so only refused records can reach it. */
 const KEPT_BYTES_MAX = 32 * 1024 * 1024;
 const PLAIN = { reportBytes: 8, headerBytes: 12, offsetAt: 0, sizeAt: 8 };
 const WITH_EPOCHS = { reportBytes: 12, headerBytes: 36, offsetAt: 8, sizeAt: 4 };

@@ -1,8 +1,6 @@
 /** The rule for how many copies a record needs. It is read in every turn, so nothing here allocates. */
 
-/**
- * A record is confirmed when `votes` of the `voters` have it. `votes` may exceed the number of voters.
- */
+/** A record is confirmed when `votes` of the `voters` have it; never, if there are too few voters. */
 export interface Rule {
   readonly voters: readonly number[];
   readonly votes: number;

@@ -69,10 +69,7 @@ export class Replicas {
     return sender;
   }
 
-  /**
-   * Whether the standby has the log up to `end`, and the rest was sent. True if no standby is
-   * connected.
-   */
+  /** Whether the standby has the log up to `end`, and the rest was sent. True if it is not connected. */
   isAtOtherSite(end: number): boolean {
     const sender = this.#ofOtherSite.at(-1);
     if (sender === undefined) return true;

@@ -178,9 +178,7 @@ export function roleHandlers(replication: Replication): GroupHandlers {
   };
 }
 
-/**
- * Refuses a caller from another group. This broker may have taken over a former address of that group.
- */
+/** Refuses a caller from another group. This broker may have inherited an old address of that group. */
 export function requireOwnGroup({ brokerName }: { brokerName: string }, caller = brokerName): void {
   if (caller === brokerName) return;
   const reason = `this broker belongs to ${brokerName}`;

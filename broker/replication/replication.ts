@@ -165,8 +165,7 @@ export class Replication<Source extends Elections = Elections> {
     this.acknowledgedEnd = store.writtenEnd;
     this.#accepters.clear();
     follower.cutOffset = undefined;
-    // Reset the offset: this broker may cut its log and copy records that its former master never
-    // confirmed.
+    // Reset the offset: this broker may cut its log, and then copy records that were never confirmed.
     follower.confirmedByMaster = 0;
     runtime.log.info('This broker leads a standby', {
       masterEpoch: epoch,

@@ -46,9 +46,7 @@ export class SyncStateSetPolicy {
     return wanted;
   }
 
-  /**
-   * Returns the time up to which a replica must have all written records to count as following closely.
-   */
+  /** A replica follows closely if it has all records that were written before the returned time. */
   #findNearMs({ nowMs, quorum }: Facts): number {
     const mayLag = quorum.toleratesLag === true || quorum.electable === 'majority';
     return Math.min(this.#marks.at(-1)?.nowMs ?? nowMs, mayLag ? nowMs - JOINING_LAG_MS : nowMs);

@@ -73,8 +73,7 @@ async function switchOver(parts: SiteParts, generation: number): Promise<void> {
     // Answer the senders first, because a former master refuses senders that still wait.
     journal().flush();
     const isAnswered = () => journal().isFlushed && store.confirmOffset >= store.appendedEnd;
-    // Let the standby copy the rest now. The election ends the link, and a new link takes 8 round
-    // trips.
+    // Let the standby copy the rest now: the election ends the link. Reconnecting takes 8 round trips.
     const heldEnd = store.appendedEnd;
     const isCopied = () => isAnswered() && replication.replicas.isAtOtherSite(heldEnd);
     await site.waitUntil(ANSWERS_MS, isCopied);

@@ -103,9 +103,7 @@ export class Site {
     return this.#replication.state.saved.siteName;
   }
 
-  /**
-   * The lowest epoch to ask for in heartbeats. Its generation is saved, as controllers may lose data.
-   */
+  /** The lowest epoch to ask for in heartbeats. It is saved, because controllers may lose their data. */
   get minEpoch(): number | undefined {
     const saved = firstEpochOf(this.#replication.state.saved.generation ?? 0);
     return Math.max(saved, this.#wantedEpoch, this.request?.minEpoch ?? 0) || undefined;
@@ -221,9 +219,7 @@ export class Site {
     this.surroundings?.tick();
   }
 
-  /**
-   * Resets the generation if the disk was copied from the other site, or this primary has no site now.
-   */
+  /** Resets the generation if the disk is a copy from the other site, or this primary was unpaired. */
   #claimStore(): void {
     const { config, state } = this.#replication;
     const siteName = config.siteName || (this.isUsed ? this.name : undefined);

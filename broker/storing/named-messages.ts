@@ -82,9 +82,7 @@ export class NamedMessages {
       : undefined;
   }
 
-  /**
-   * Loads the record from disk. Never rejects: after a disk error, the handler gets the error itself.
-   */
+  /** Loads the record from disk. Never rejects: after a disk error, the handler's own read fails too. */
   #loadCold(logOffset: number): Promise<unknown> | undefined {
     const { store } = this.#parts;
     const found = store.whenLoaded(() => store.findServedRecord(logOffset));

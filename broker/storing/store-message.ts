@@ -97,10 +97,7 @@ export function storeMessage(intake: Intake, message: WholeMessage, batchCount =
   }
 }
 
-/**
- * Maximum size of a record without topic, properties and body, but with two IPv6 addresses and a
- * unique key.
- */
+/** Maximum record size without topic, properties and body. It allows for IPv6 and a unique key. */
 export const RECORD_BYTES_MAX = 256;
 
 /**

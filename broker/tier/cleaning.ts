@@ -72,8 +72,7 @@ async function markExpired(parts: CleaningParts, signal: AbortSignal): Promise<u
   const files = parts.catalog.filesInUse;
   const findKept = keptPacksAt(parts, files.at(-1));
   const errors: unknown[] = [];
-  // A file without messages keeps its directory if an earlier file has messages, because searches need
-  // it.
+  // Searches need the directories of all files after the first file that still has messages.
   let isFirst = true;
   for (const file of files) {
     const records = packsOf(file, { position: 0, bytes: file.recordBytes });

@@ -56,6 +56,7 @@ export interface FoundRuns {
 
 export class History {
   readonly #parts: HistoryParts;
+  /** The least recently used entry comes first. */
   readonly #cache = new Map<string, { readonly bytes: number; readonly read: Promise<Buffer> }>();
   #cachedBytes = 0;
 

@@ -32,9 +32,7 @@ export interface LightReadsParts {
 
 type Waiting = (() => void)[];
 
-/**
- * Valid only while the log begins at `logStart`. Until then, a recreated queue has no tiered messages.
- */
+/** Valid while the log begins at `logStart`. A queue that was recreated since is wholly in the log. */
 interface QueueState extends Omit<LightPast, 'files'> {
   readonly logStart: number;
   readonly lastStoreMs: number;

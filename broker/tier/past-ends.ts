@@ -21,18 +21,14 @@ export class PastEnds {
     this.#parts = parts;
   }
 
-  /**
-   * Starts to load the table for `logOffset`, unless that was done. Without an offset, frees the table.
-   */
+  /** Starts to load the table for `logOffset`, once. If `logOffset` is undefined, frees the table. */
   prepare(logOffset?: number): void {
     if (this.#table?.logOffset === logOffset) return;
     this.#table = logOffset === undefined ? undefined : { logOffset };
     if (this.#table !== undefined) void this.#load(this.#table);
   }
 
-  /**
-   * The queue's end, which may be too low by one file's messages. Undefined until the table is loaded.
-   */
+  /** The queue's end; it may be too low by one file's messages. Undefined until the table is loaded. */
   find(topic: string, queueId: number): number | undefined {
     const rows = this.#table?.rows;
     return rows && (rows.get(queueKey(topicKey(topic), queueId))?.end ?? 0);

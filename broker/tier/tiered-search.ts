@@ -32,6 +32,7 @@ export interface TieredSearchParts {
   readonly clock: Clock;
   readonly history: History;
   readonly store: QueueStore;
+  /** Throws a `BucketError` while this broker may not know all files. */
   readonly requireFiles: () => readonly TieredFile[];
   /** Undefined if the topic is not tiered, or was deleted. */
   readonly findCutoffMs: (topic: string) => number | undefined;
@@ -41,9 +42,7 @@ export interface TieredSearchParts {
 export interface TieredQuery extends KeyQuery {
   readonly before: number;
   readonly isTag: boolean;
-  /**
-   * Whether `key` is a unique key. It contains a time, and the files of that time are searched first.
-   */
+  /** Whether `key` is a unique key. The files from the time in such a key are searched first. */
   readonly isUnique: boolean;
   /** The search ends when the records have this size. */
   readonly bytesMax: number;

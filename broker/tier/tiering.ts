@@ -216,8 +216,7 @@ export class Tiering {
     const { catalog, store } = this.#parts;
     const end = catalog.findSettledEnd();
     store.topic(METADATA_JOURNAL_TOPIC).usesReserve = end < catalog.end;
-    // If the oldest log file is not uploaded yet, delivering its waiting messages early would not free
-    // it.
+    // Until the oldest log file is uploaded, delivering its waiting messages would not free that file.
     store.retention.keepWaitingMessages(end > store.minOffset);
     return Math.min(end, catalog.findIncomplete(store.minOffset)?.start ?? end);
   }

@@ -73,9 +73,7 @@ export class Uploads {
     return { start, end: start - (start % fileBytes) + fileBytes };
   }
 
-  /**
-   * Removes the file that a crash left behind. If this broker never leads again, no upload does that.
-   */
+  /** Removes the file that a crash left behind. Uploads remove it too, but they run only on a master. */
   removeTemporaryFile(): Promise<void> {
     return this.#parts.runtime.disk.remove(this.#temporaryPath);
   }

@@ -50,9 +50,7 @@ const SEARCHED_AT_ONCE = 8;
 export class TimerIndex {
   readonly #parts: TimerIndexParts;
   readonly #reader: MessageReader;
-  /**
-   * Where the commit log and the timer topic ended after a loss. The lost units must still be removed.
-   */
+  /** The ends of the commit log and the timer topic after a loss, until `removeLost` has run. */
   #lostFrom: Ends | undefined;
   /** Offset in the timer topic of the next message to put on the wheel. */
   next = 0;
@@ -107,9 +105,7 @@ export class TimerIndex {
     return next < queue.maxOffset ? queue.logOffsetOf(next) : Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Notes that the commit log has lost its end, from offset `log`. Call `removeLost` before `follow`.
-   */
+  /** Notes that the commit log is lost from offset `log` on. Call `removeLost` before `follow`. */
   noteLoss(log: number): void {
     const { log: logEnd = log, queue = this.queue.maxOffset } = this.#lostFrom ?? {};
     this.#lostFrom = {

@@ -44,9 +44,7 @@ export class TimerProgress {
     this.#now = delivered;
   }
 
-  /**
-   * Called when delivery stops. If this broker is re-elected with the same log, it resumes from `now`.
-   */
+  /** Called when delivery stops. A broker that is re-elected with the same log resumes from `now`. */
   stop(): void {
     if (this.#now === this.#settled) return;
     this.#settling = this.#now;

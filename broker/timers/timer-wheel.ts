@@ -1,5 +1,5 @@
 /**
- * The file `timerwheel` has two weeks of 1 s slots. Each points to its messages in the timer log:
+ * The file `timerwheel` covers two weeks if slots are 1 s long. A slot points into the timer log:
  *
  *     i64 start of the slot, divided by its length | i64 first unit | i64 last unit
  *     i32 number of messages, minus the recalled ones | i32 kept as it is

@@ -90,9 +90,7 @@ export class Timers {
   /** Work that comes before everything else, such as opening the files. */
   #preparation: Generator<void> | undefined;
   #isOpen = false;
-  /**
-   * Whether the progress is known. A slave waits for it, or it would treat delivered messages as late.
-   */
+  /** A slave first needs its master's progress, or it would treat all delivered messages as late. */
   #knowsProgress: boolean;
   #isMaster = false;
   #isClosed = false;
@@ -235,9 +233,7 @@ export class Timers {
     };
   }
 
-  /**
-   * For each bound in `seconds`: the number of messages due after the previous bound, up to this one.
-   */
+  /** For each bound in `seconds`: the number of messages due between the previous bound and this one. */
   waitingWithin(seconds: readonly number[]): number[] {
     const nowMs = this.#slotAt(this.#parts.runtime.clock.wallMs());
     const endOf = (bound = 0): number => this.#slotAt(nowMs + bound * 1000);
@@ -455,8 +451,7 @@ export class Timers {
     const waitMs = this.#isMaster ? this.#delivery.deliver() : Number.POSITIVE_INFINITY;
     if (this.#isPreparing) return 0;
     const { next } = this.#index;
-    // Record the progress first: another slot may be open now, and new messages must not enter an
-    // earlier one.
+    // Record the progress first: another slot may be open, and no message may enter an earlier slot.
     if (this.#isMaster) this.#delivery.noteProgress();
     const mustWait = this.#isMaster ? this.#delivery.isFull : !this.#knowsProgress;
     const canRead = mustWait || this.#index.follow(ARRIVALS_AT_ONCE, this.#arrived);

@@ -16,9 +16,7 @@ import { AssertionError } from '../../runtime/mod.ts';
 import type { CleanupRule, StoredTopic } from '../../store/mod.ts';
 import { cleanupOf, findConflict, IDEMPOTENT, liteExpirationOf, quotaOf } from './attributes.ts';
 
-/**
- * Messages of topics with longer names need version 2 of the record format and take the slow path.
- */
+/** Topics with longer names need version 2 of the record format, and take the slow path. */
 const PLAIN_NAME_BYTES_MAX = 127;
 
 export interface StoredTopics {

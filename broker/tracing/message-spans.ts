@@ -298,9 +298,7 @@ function placeOf({ queueOffset, retries }: TracedRecord): Attributes {
   return { 'gantry.queue_offset': queueOffset, 'gantry.retries': retries };
 }
 
-/**
- * A client's send can be a retry: consumers do that if a send-back fails, or if they consume in order.
- */
+/** A client's send can be a retry: after a failed send-back, and always in ordered consumption. */
 function purposeOf(topic: string): Pick<Span, 'operation' | 'group'> {
   if (!isDerivedTopic(topic)) return { operation: 'store' };
   const group = topic.slice(topic.indexOf('%', 1) + 1);

@@ -95,8 +95,7 @@ export class CheckRounds {
       if (isOver) {
         this.#round = undefined;
         nextMs = config.transactionCheckInterval;
-        // Save the progress even if nothing ended: a former master's outdated progress would delay
-        // retention.
+        // Always save the progress, because a former master's old progress would delay retention.
         this.#ends.saveProgress();
       } else if (this.#attempt(half, () => this.#checkOne(half, nowMs)) === false) {
         nextMs = config.transactionTimeOut;
@@ -167,10 +166,7 @@ export class CheckRounds {
     return true;
   }
 
-  /**
-   * The copies up to the last one that escaped to another group. Later copies may have come back from
-   * it.
-   */
+  /** The copies up to the last one that escaped to another group. Later copies may have returned. */
   #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
     const { escaped } = this.#parts;
     const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));

@@ -109,9 +109,7 @@ function requireSame({ lostOffsets }: EndParts, header: Header, half: DecodedRec
   }
 }
 
-/**
- * If the producer set an immunity time and that time is over, only its answer to a check is accepted.
- */
+/** If the producer's immunity time is set and has passed, only its answer to a check is accepted. */
 function requireInTime(
   { clock, config }: EndParts,
   { fromTransactionCheck: isAnswer = false }: Header,

@@ -106,7 +106,7 @@ export class Transactions implements LogTable {
   /** Whether the progress may have moved, and whether an earlier progress waits to become safe. */
   #hasMoved = false;
   #isSaving = false;
-  /** Progress that is saved after the next flush. If saved earlier, it could outlive its commits. */
+  /** Progress that waits for a flush. Otherwise a power cut could keep it, but lose its commits. */
   #unflushed: { readonly progress: Progress; readonly logEnd: number } | undefined;
   /** The commit whose note was missing. Kept after the note is added, as the log may lose the note. */
   #unnoted: UnnotedCommit | undefined;
@@ -289,9 +289,7 @@ export class Transactions implements LogTable {
     );
   }
 
-  /**
-   * Whether only the last quarter of the limit is left, which is kept for topics with few transactions.
-   */
+  /** Whether only the last quarter of the limit is left. Topics with few transactions may use it. */
   get isNearlyFull(): boolean {
     return this.#halves.size >= (this.#openMax * 3) / 4;
   }

@@ -17,9 +17,7 @@ export interface ClusterGroupParts {
 }
 
 interface Visitor {
-  /**
-   * If set, asks only for the named group and its neighbours. Older name servers still list all groups.
-   */
+  /** Asks only for the named group and its neighbours. Older name servers still list all groups. */
   readonly neighboursOf?: string | undefined;
   readonly isStopped: () => boolean;
   /** `groups` lists each group at the site that serves it, unless this broker is at a standby site. */

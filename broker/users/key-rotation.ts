@@ -74,10 +74,7 @@ export class KeyRotation {
     this.#job.cancel();
   }
 
-  /**
-   * False if the broker started with a wrong key file, until that is fixed. This stops a rolling
-   * update.
-   */
+  /** False while the broker lacks keys that it needed at startup. This stops a rolling update. */
   get isReady(): boolean {
     if (this.#hasHadKeys) return true;
     const hasKeys = this.#findProblem()?.kind !== 'keyMissing';

@@ -42,7 +42,7 @@ export class Users {
   isUnsaved = false;
   /** Called when the journal has changed an entry. */
   onJournalChange = (): void => undefined;
-  /** Called when no stored password is encrypted with this key any more. */
+  /** Called when the last user of a key is changed or removed. That user may still use the key. */
   onKeyLeft = (_id: string): void => undefined;
   readonly tenants: Tenants = new Tenants((key) => {
     this.isUnsaved = true;
@@ -124,10 +124,7 @@ export class Users {
     return passwordsOf(user).some((one) => isSignedWith(command, one)) ? user : undefined;
   }
 
-  /**
-   * Whether anybody may read passwords, as in a RocketMQ setup where only anonymous proxies check
-   * users.
-   */
+  /** Whether anybody may read passwords: RocketMQ's setup where only anonymous proxies check users. */
   tellsPasswordsToAll(config: BrokerConfig): boolean {
     // Check the options themselves: credentials that cannot be read still count as configured.
     if (config.innerClientAuthenticationCredentials || config.serverUserPath) return false;
@@ -233,9 +230,7 @@ export class Users {
     this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
   }
 
-  /**
-   * A save makes the old file the fallback copy. If that copy uses an old key, a second save follows.
-   */
+  /** A save makes the old file the fallback copy. If that copy uses an old key, another save follows. */
   saving(): () => void {
     const { keyIds } = this;
     return () => {

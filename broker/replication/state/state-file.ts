@@ -49,9 +49,7 @@ export interface Saved {
   /** The site that `generation` belongs to, and the site that last answered at `otherSiteAddr`. */
   readonly siteName?: string | undefined;
   readonly otherSiteName?: string | undefined;
-  /**
-   * This and the rest are for configured roles. The last start at which the log may have lost its end.
-   */
+  /** The rest is for configured roles. `loss`: the last start at which the log may have lost its end. */
   readonly loss?: { readonly logEnd: number; readonly wallMs: number } | undefined;
   /** Whether the last master of this store waited for this slave. */
   readonly origin?: 'async' | 'sync' | undefined;

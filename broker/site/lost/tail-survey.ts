@@ -30,9 +30,7 @@ const NOUNS = [
 export class TailSurvey {
   readonly #counts = new Map<LostRecord['kind'], number>();
   readonly #changes = new Set<string>();
-  /**
-   * Open transactions: the queue offset of the newest half message by key. `#open` is the reverse map.
-   */
+  /** The queue offset of each open transaction's newest half message. `#open` is the reverse map. */
   readonly #halves = new Map<string, number>();
   readonly #open = new Map<number, string>();
   readonly #totals = { firstMs: 0, lastMs: 0, damagedBytes: 0 };

@@ -74,6 +74,7 @@ export function readRocketmqTier(disk: Disk, config: Names, root: string): Rocke
   return { queues, reservedHours };
 }
 
+/** Keeps up to two files open. Its methods throw `DiskError`. */
 export class TieredQueueReader implements Disposable {
   readonly #queue: TieredQueue;
   readonly #topic: Buffer;

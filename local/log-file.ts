@@ -1,10 +1,10 @@
 /** Reads the log file of a pod: its last lines, and new lines. */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 
-/** Maximum number of bytes to read from the end of a log. This is enough for a human reader. */
+/** Maximum number of bytes to read from a log at a time. This is enough for a human reader. */
 const TAIL_BYTES_MAX = 1024 * 1024;
 
-/** The last `count` lines that follow the byte offset `before`; empty if there is no file. */
+/** The last `count` lines after the byte offset `before`. Empty if the file does not exist. */
 export function lastLines(path: string, count: number, before = 0): string[] {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   // If the log was truncated because it had grown too long, read from the start.

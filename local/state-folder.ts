@@ -73,7 +73,7 @@ export class StateFolder {
     return join(this.path, 'logs', `${pod}.log`);
   }
 
-  /** `command` as the user has to type it for this cluster. */
+  /** Returns the command line that runs `command` for this cluster. */
   hint(command: string): string {
     return hint(command, { name: this.cluster, state: this.root });
   }
@@ -124,7 +124,6 @@ export class StateFolder {
   }
 }
 
-/** All clusters under `root`. */
 export function clustersOf(root: string): StateFolder[] {
   const names = existsSync(root) ? readdirSync(root) : [];
   return names.map((name) => new StateFolder(root, name)).filter((folder) => folder.exists());
@@ -168,7 +167,6 @@ function readJson(path: string): unknown {
   return text === undefined ? undefined : JSON.parse(text);
 }
 
-/** Replaces the file atomically. */
 function replace(path: string, text: string): void {
   writeFileSync(`${path}.new`, text, { mode: 0o600 });
   renameSync(`${path}.new`, path);

@@ -37,7 +37,7 @@ import type { ProxyMeter } from './metrics.ts';
 import { signedTimeCheck } from './sign-in/signed-time.ts';
 import { WaitingChecks } from './sign-in/waiting-checks.ts';
 
-/** These names follow the client id in the metadata of a call. */
+/** The gRPC metadata that the check reads. In `call.metadata`, the values follow the client id. */
 export const ACCESS_METADATA_NAMES = ['authorization', 'x-mq-date-time', 'x-mq-session-token'];
 
 interface Named {
@@ -47,11 +47,11 @@ interface Named {
 /** The credentials that a call presents to sign in. */
 export interface Shown extends Pick<Claim, 'userName' | 'token' | 'isSignedWith' | 'whyOld'> {
   readonly clientId: string;
-  /** Why the call is refused without a check. */
+  /** If set, the call is refused for this reason, and its credentials are not checked. */
   readonly whyRefused?: string | undefined;
-  /** The status if a right is missing, and if the check is skipped after too many failed sign-ins. */
+  /** Status codes: `denied` for a missing right, `unchecked` after too many failed sign-ins. */
   readonly codes: { readonly denied: CodeName; readonly unchecked: CodeName };
-  /** The size of the call's request. */
+  /** Size of the call's request. */
   readonly bytes: number;
 }
 
@@ -121,7 +121,10 @@ export class ProxyAccess {
   readonly #clock: Clock;
   readonly #waiting: WaitingChecks;
   readonly #whyOld: ReturnType<typeof signedTimeCheck>;
-  /** Keyed by client id, because a stream keeps its first token, and only other calls renew it. */
+  /**
+   * Ends open calls when their token expires. Keyed by client id, because a stream cannot renew its
+   * token: only the client's other calls bring a new token.
+   */
   readonly #expiry: Expiry<string, Call>;
   readonly #streams = new WeakMap<Call, { readonly openedMs: number; signedInMs?: number }>();
   readonly #config: ProxyConfig;
@@ -161,7 +164,7 @@ export class ProxyAccess {
     this.#streams.set(call, { openedMs: this.#clock.wallMs() });
   }
 
-  /** Returns the fields that name the client to a broker. Throws a `StatusError` or a `Failure`. */
+  /** Returns the header fields that tell a broker the user. Throws a `StatusError` or a `Failure`. */
   checkCall<N extends CallName>(
     name: N,
     request: Request<N>,
@@ -267,7 +270,7 @@ export class ProxyAccess {
     return this.#waiting.run({ signIn, userName, user: this.#findUser(userName), bytes, decide });
   }
 
-  /** Asks the broker to finish checking the rules, because only it knows the topic at a log offset. */
+  /** Asks the broker to check the rules for a send-back: only the broker knows the message's topic. */
   #handBack(named: Fields, listedAs: string): Fields {
     return this.#guard.guard.enforcesRules(listedAs)
       ? { ...named, [ENFORCES_RULES]: 'true' }

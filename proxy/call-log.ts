@@ -1,4 +1,4 @@
-/** Records each finished call in the metrics and, as `accessLog` says, in the log. */
+/** Records each finished call in the metrics, and logs the calls that `accessLog` selects. */
 import type { CounterSeries, HistogramSeries } from '../metrics/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import type { ProxyConfig } from './config.ts';

@@ -225,7 +225,7 @@ function unlessTestMode(option: string, usual: string) {
     of(known: DefaultInputs) {
       if (known.text('tlsTestModeEnable') === 'true') return '';
       const { environment, workingFolder = '.' } = known.host;
-      // RocketMQ's commands run in `bin` of the release.
+      // RocketMQ's commands run in the `bin` folder of a release.
       const release = workingFolder.replace(/\/bin$/, '');
       const home = environment['RMQ_PROXY_HOME'] || environment['ROCKETMQ_HOME'] || release;
       return known.text(option) || `${home}/${usual}`;

@@ -57,7 +57,7 @@ export interface RunningProxy extends AsyncDisposable {
   readonly address: Address;
   readonly remotingAddress: Address;
   readonly registry: MetricsRegistry;
-  /** Whether it has reached a name server once, and is not stopping. */
+  /** Whether the proxy has reached a name server once, and is not stopping. */
   ready(): boolean;
   close(): Promise<void>;
 }
@@ -65,9 +65,9 @@ export interface RunningProxy extends AsyncDisposable {
 type Parts = ReturnType<typeof makeParts>;
 
 const CLIENTS_MEMORY_SHARE = 1 / 4;
-/** A waiting receive needs about a quarter of this memory. */
+/** One receive may wait for each so many bytes of memory. It needs about a quarter of them. */
 const MEMORY_PER_RECEIVE = 16_384;
-/** The estimated time that is charged when a pop begins. A full answer takes about three times that. */
+/** Estimated time that a pop takes from its turn. A full answer takes about three times as long. */
 const POP_MS = 0.2;
 const CONTACT_PAUSE_MS = 500;
 const ADDRESS_SERVER_MS = 10_000;
@@ -184,7 +184,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     methods: new Map([...service.methods, ...health.methods, ...reflectionMethods()]),
     http,
     metadataNames: [...METADATA_NAMES, ...(access ? ACCESS_METADATA_NAMES : [])],
-    // At most half of the budget, because a message is copied once when it is decoded.
+    // A request gets at most half of the buffer memory, because decoding copies it once.
     messageBytesMax: Math.min(config.grpcMaxInboundMessageSize, Math.floor(bufferBytes / 2)),
     budgetBytes: bufferBytes,
     firstAccount: parts.shares.newcomers,
@@ -209,8 +209,8 @@ function sourceOf({ proxyClusterName, proxyName }: ProxyConfig): Source {
 /** Half of the open-file limit is for connections to brokers, and a quarter for each client protocol. */
 function connectionLimitsOf({ disk }: Runtime, { useTLS }: ProxyConfig) {
   const connectionsMax = connectionsMaxOf(disk, 1 / 4);
-  // Each client connects to each of its brokers, so only open files limit these connections without
-  // TLS.
+  // Each client connects to each of its brokers. So only the open-file limit, not memory, limits these
+  // connections, unless they use TLS.
   const plain = connectionsMaxOf({ openFilesMax: disk.openFilesMax, memoryBytes: Infinity }, 1 / 2);
   const ofClients = useTLS ? 1 / 2 : 1;
   return {

@@ -61,7 +61,7 @@ async function findEmpty(
     : `No broker has registered with ${addresses.join(', ')}: nothing can be found there now`;
 }
 
-/** The brokers of a local cluster that are not serving. */
+/** Returns a sentence about the brokers of a local cluster that are not ready, if there are any. */
 export function absentOf(
   { pods }: Pick<ClusterStatus, 'pods'>,
   cluster: HintCluster,

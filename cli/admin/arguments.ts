@@ -26,7 +26,6 @@ export function delayArgument(text: string): number {
   throw new InvalidArgumentError('Expected seconds, more than 0.');
 }
 
-/** Collects the `name=value` pairs of an option that may be given several times. */
 export function assignment(
   text: string,
   before: Readonly<Record<string, string>> = {},
@@ -46,7 +45,6 @@ export function attributeChanges(
   );
 }
 
-/** Collects options of the form `name=number`. */
 export function namedLimit(names: readonly string[]) {
   return (text: string, before: Readonly<Record<string, number>> = {}): typeof before => {
     const [, name = '', limit] = /^(\w+)=(\d{1,15})$/.exec(text.trim()) ?? [];
@@ -57,12 +55,10 @@ export function namedLimit(names: readonly string[]) {
   };
 }
 
-/** Collects the values of an option that may be given several times. */
 export function oneMore(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];
 }
 
-/** Parses `first`, `last` or a time. */
 export function startFrom(text: string): StartFrom {
   if (text === 'first' || text === 'last') return text;
   const time = parseTime(text);
@@ -80,7 +76,6 @@ export function timeArgument(text: string): Date {
   );
 }
 
-/** Parses a queue, such as `broker-a:3` or just `3`. */
 export function queueArgument(text: string): QueueSelection {
   const match = /^(?:(.+):)?(\d{1,9})$/.exec(text);
   if (match !== null) return { brokerName: match[1], queueId: Number(match[2]) };

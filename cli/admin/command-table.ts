@@ -10,7 +10,6 @@ import { secondsMs } from './arguments.ts';
 import type { Invocation } from './invocation.ts';
 import type { ConnectionOptions } from './invoke.ts';
 
-/** An option whose value has the type `T` after parsing. */
 export interface OptionRow<T> {
   readonly flags: string;
   readonly doc: string;
@@ -55,7 +54,6 @@ interface CommandGroup {
   readonly commands: CommandTable;
 }
 
-/** The subcommands of a command, by name. */
 export type CommandTable = Readonly<Record<string, CommandRow | CommandGroup>>;
 
 /** Declares a command. `run` gets each argument and option under the key that it has in the row. */
@@ -124,7 +122,6 @@ export function argumentOf<T>(
   return { name, doc, parse: (text, before) => parse(text, before as T | undefined) };
 }
 
-/** Adds the commands of a table to the program, or below a command. */
 export function addCommands(parent: Command, table: CommandTable): void {
   for (const [name, row] of Object.entries(table)) {
     const command = parent.command(name).description(row.doc);
@@ -172,7 +169,6 @@ function addOption(command: Command, row: OptionRow<unknown>): void {
   if (negated !== undefined) command.option(flags.replace('--', '--no-'), negated);
 }
 
-/** Adds the options that select the cluster and the output format. */
 function addConnection(command: Command): void {
   command
     .option(

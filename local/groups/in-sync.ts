@@ -63,7 +63,7 @@ export async function askControllers(
   return byAddress(answers.flat());
 }
 
-/** Merges replicas by address. After a disk is replaced, a dead former id has the same address. */
+/** Merges replicas by address, and prefers live ones: a broker with a new disk has a dead second id. */
 export function byAddress(groups: readonly Replicas[]): InSync {
   const all = groups.flatMap(({ inSyncReplicas, notInSyncReplicas }) => [
     ...notInSyncReplicas.map((replica) => ({ ...replica, isInSync: false })),

@@ -24,7 +24,6 @@ interface Found {
 /** Undefined if no name server answers. */
 type FindMasters = (processes: Processes) => Promise<Found | undefined>;
 
-/** Adds which broker of each group is the master, and which replicas are in sync. */
 export async function withGroups(
   status: ClusterStatus,
   security: Security,
@@ -33,7 +32,7 @@ export async function withGroups(
   return withInSync(found, (question) => askControllers(question, security));
 }
 
-/** Adds to `status` the masters that clients find. Waits briefly for groups without a master. */
+/** Adds the masters to `status`. If a group has no master, waits briefly for an election. */
 export async function withMasters(
   status: ClusterStatus,
   findMasters: FindMasters,

@@ -175,7 +175,7 @@ function refuseOtherVersions(components: Components, file: string): void {
   );
 }
 
-/** Applies the rules for changes here too, because the data on disk belongs to the previous manifest. */
+/** Enforces the operator's rules for changes, because the data on disk fits the previous manifest. */
 function refuseForbiddenChanges(
   now: Components,
   folder: StateFolder,
@@ -219,7 +219,6 @@ function refuse(file: string, problems: readonly ManifestProblem[]): void {
   if (problems.length > 0) throw new ManifestError(file, problems);
 }
 
-/** Notes that a manifest that names an earlier version is run with this version instead. */
 function notesOnVersions(components: Components): string[] {
   const named = new Set(componentsOf(components).map(({ spec }) => spec.version));
   return EARLIER_VERSIONS.filter((version) => named.has(version)).map((version) => {
@@ -243,7 +242,7 @@ function notesOnSecrets(processes: readonly LocalProcess[]): string[] {
 function notesOn(objects: readonly Rendered[], components: Components): string[] {
   const sets = workloadsOf(objects);
   const specs = componentsOf(components).map(({ spec }) => spec);
-  // Look for `affinity` in the spec, because every rendered pod has an affinity by default.
+  // Look for `affinity` in the manifest, because every rendered pod has an affinity by default.
   const has = (field: string): boolean =>
     field === 'affinity'
       ? specs.some(

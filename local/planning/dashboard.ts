@@ -30,7 +30,7 @@ const OF_KUBERNETES = [
   'oidc',
 ] as const;
 
-/** A local manifest declares the settings of its servers, but no topics, groups or users. */
+/** The dashboards' objects. A local manifest manages server settings, but no topics, groups or users. */
 export function localDashboards(
   { clusters, nameServers: all }: Components,
   version: string,
@@ -60,7 +60,7 @@ export function notesOnDashboards({ clusters }: Components): string[] {
   ];
 }
 
-/** Loads the dashboard only if there are options to check, because that takes time. */
+/** Loading the dashboard's code takes time, so it is loaded only if there are options to check. */
 export async function refusedDashboardOptions({
   clusters,
 }: Components): Promise<ManifestProblem[]> {
@@ -85,10 +85,10 @@ interface DashboardChoice {
 
 const USUAL: Address = { host: '127.0.0.1', port: DASHBOARD_PORT };
 
-/** Ports to try if another program listens on the usual port on all addresses. */
+/** Ports to try if another program occupies the usual port on all addresses. */
 const FALLBACK_PORTS = Array.from({ length: 100 }, (_, index) => 10_000 + DASHBOARD_PORT + index);
 
-/** Gives the dashboard the first free address at each start. No store or client remembers it. */
+/** Gives the dashboard the first free address whenever it starts. Nothing depends on its old address. */
 export async function exposeDashboard(
   networks: Networks,
   pods: readonly Pod[],

@@ -62,16 +62,15 @@ function placesOf({ role, host, port, probes, files, env }: LocalProcess): Place
   ];
 }
 
-/** Needs no error handling, because the files were just rendered and so are well formed. */
 function settingsIn({ path, text }: LocalProcess['files'][number]): [string, string][] {
   if (path.endsWith('.json')) return Object.entries(JSON.parse(text) as Record<string, string>);
   return parseProperties(text).entries.map(({ key, value }) => [key, value]);
 }
 
-/** The roles whose address `gantry up` has an option for, and the number of ports that each uses. */
+/** The roles whose address can be set with an option of `gantry up`, and how many ports each uses. */
 const MOVABLE: Readonly<Record<string, number>> = { nameserver: 1, proxy: 2 };
 
-/** Suggests an address on this machine, whatever host was requested. */
+/** Suggests another address. It is always on loopback, whatever host was requested. */
 function findOtherAddress(role: string, { host, port }: Address): string | undefined {
   const step = MOVABLE[role];
   if (step === undefined) return undefined;

@@ -7,7 +7,6 @@ import { formatIp } from '../../protocol/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { StateFolder } from '../state-folder.ts';
 
-/** Whether `host` is an address of this machine on which a server can listen. */
 export async function canBind(host: string): Promise<boolean> {
   return (await listenError({ host, port: 0 })) === undefined;
 }
@@ -23,8 +22,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Throws a helpful error if nothing can listen on `address`. The process `owner` may still be listening
- * there, because it will be stopped before the address is needed.
+ * Throws a helpful error if nothing can listen on `address`. Accepts that the process with the pid
+ * `owner` still listens there, because that process will be stopped before the address is needed.
  */
 export async function requireFree(address: Address, remedy: string, owner?: number): Promise<void> {
   const code = await listenError(address);
@@ -44,7 +43,6 @@ interface PortOwner {
   readonly pid?: number;
   /** Describes the process: `process 4711 (java -cp …)`, or a pod and its local cluster. */
   readonly what: string;
-  /** How to end the process. */
   readonly remedy?: string;
 }
 

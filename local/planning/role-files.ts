@@ -14,7 +14,6 @@ import { nameServerSchema } from '../../nameserver/mod.ts';
 import { proxySchema } from '../../proxy/mod.ts';
 import type { LocalProcess } from '../pods/local-process.ts';
 
-/** Checks for the keys in a manifest, by kind of object. */
 export const keyChecks = {
   NameServer: keyTable(nameServerSchema),
   Controller: keyTable(controllerSchema),
@@ -40,7 +39,7 @@ export function remarksOn(processes: readonly LocalProcess[]): string[] {
   );
 }
 
-/** Reasons to refuse a whole rendered file although each key in the manifest is valid. */
+/** Problems of whole rendered files. They can exist even if each key in the manifest is valid. */
 export function refusedFiles(processes: readonly LocalProcess[]): ManifestProblem[] {
   return processes.flatMap(({ pod, role, files }) =>
     files.flatMap(({ path, text, isSecret }) => {

@@ -32,7 +32,7 @@ export function siteFolders(
   return { folder: folderOf(site.name), other: folderOf(site.other.name), siteName: site.name };
 }
 
-/** Lists the other site's brokers in each group's file, because no Service is in front of them. */
+/** Writes the addresses of the other site's brokers into the broker files, in place of a Service. */
 export function withOtherSite(objects: readonly Rendered[], other: Networks): Rendered[] {
   return objects.map((object) => {
     if (object.kind !== 'ConfigMap') return object;
@@ -43,7 +43,7 @@ export function withOtherSite(objects: readonly Rendered[], other: Networks): Re
   });
 }
 
-/** Warns about mismatches between sites. The site that starts first assumes both have the same pods. */
+/** Warns if the sites do not match. The site that starts first assumes that both have the same pods. */
 export function notesOnSites(
   { other }: SiteFolders,
   own: Networks,

@@ -32,9 +32,11 @@ export interface LocalProcess {
   }[];
   /** Folders that are created before the pod starts, and kept after it ends. */
   readonly folders: readonly string[];
-  /** Folders for volumes that live only as long as the pod. They are emptied before its first start. */
+  /**
+   * Folders for volumes that live only as long as the pod. They are emptied when a stopped pod starts.
+   */
   readonly scratch: readonly string[];
-  /** The folder where a user would look for the messages. */
+  /** The folder with the pod's data, which is shown to the user. */
   readonly dataFolder: string;
   /** host:port that clients use. */
   readonly host: string;
@@ -59,7 +61,6 @@ export interface LocalProbe {
   readonly failureThreshold: number;
 }
 
-/** The folders for the volumes of a cluster. */
 export interface VolumeFolders {
   readonly claims: string;
   readonly pods: string;
@@ -185,7 +186,6 @@ function mountsOf(pod: Pod, { folders, secretOf }: Plan): Mount[] {
   });
 }
 
-/** Finds an ephemeral data volume. Its folder is worth showing to the user while the pod runs. */
 function scratchData(mounts: readonly Mount[]): Mount | undefined {
   return mounts.find(({ kind, mountPath }) => kind === 'scratch' && mountPath !== '/tmp');
 }

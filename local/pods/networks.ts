@@ -12,7 +12,7 @@ import type { Pod } from './pods.ts';
 export interface PodNetwork {
   /** The pod's own address, which a kubelet would pass to the pod, and which probes use. */
   readonly address: string;
-  /** The address for clients: the pod's own address, except for the first name server and proxy. */
+  /** The address for clients. It equals `address`, unless the pod was moved to a well-known address. */
   readonly host: string;
   /** The port on this machine for each port of the container. */
   readonly ports: Readonly<Record<number, number>>;
@@ -34,7 +34,7 @@ export interface NetworkOptions {
   readonly before: Networks;
 }
 
-/** Each pod gets a range of ports, because a broker also listens next to its main port. */
+/** Each pod gets a range of ports, because a broker also listens on ports next to its main port. */
 const PORTS_PER_POD = 10;
 const NAME_SERVER_PORT = 9876;
 

@@ -26,7 +26,7 @@ export interface LocalSecrets {
 
 const VALID_DAYS = 3650;
 
-/** Undefined if no pod mounts a Secret. */
+/** Creates or extends the secrets. Returns `before` unchanged if no pod mounts a Secret. */
 export function localSecrets(
   { clusters, nameServers, controllers, brokerSets, proxies }: Components,
   networks: Networks,

@@ -12,7 +12,6 @@ export type Substitute = (text: string) => string;
 export interface Names {
   /** Networks by host name, without the cluster's domain. */
   readonly hosts: ReadonlyMap<string, PodNetwork>;
-  /** Folders by mount path. */
   readonly folders: ReadonlyMap<string, string>;
 }
 

@@ -16,7 +16,6 @@ export interface BackOff {
 
 export const NO_FAILURES: BackOff = { failures: 0, delayMs: 0 };
 
-/** The new state after a process ended that had run for `ranMs`. */
 export function afterExit(before: BackOff, ranMs: number): BackOff {
   const failures = ranMs >= FORGET_AFTER_MS ? 1 : before.failures + 1;
   const delayMs = failures === 1 ? 0 : FIRST_DELAY_MS * 2 ** Math.min(failures - 2, 10);

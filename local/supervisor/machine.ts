@@ -1,4 +1,4 @@
-/** The interface through which the process runner uses the machine; tests replace it. */
+/** The interface through which the supervisor uses the machine. Tests replace it. */
 import type { Clock } from '../../runtime/mod.ts';
 import type { LocalProbe, LocalProcess } from '../pods/local-process.ts';
 import type { ProcessIdentity } from '../process-identity.ts';
@@ -10,7 +10,7 @@ export interface Exit {
 
 export interface Child {
   readonly identity: ProcessIdentity;
-  /** The size of the log in bytes when the process started. */
+  /** Size of the pod's log file when the process started, in bytes. */
   readonly logBefore: number;
   kill(signal: NodeJS.Signals): void;
 }

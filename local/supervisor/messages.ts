@@ -35,7 +35,7 @@ export interface PodLine {
   readonly master: boolean | null;
   /** Present only if the other site serves the broker's group. */
   readonly standby?: true;
-  /** The broker's group by the name that clients use, if the broker answers. */
+  /** The name of the broker's group as clients know it; null if the broker does not answer. */
   readonly group: string | null;
   /**
    * Whether this broker is in the SyncStateSet; null for other roles, or if no controller reports

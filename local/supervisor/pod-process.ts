@@ -22,7 +22,7 @@ export interface PodStatus {
   readonly lastExit: Exit | undefined;
   /** Time until the next start, in state `waiting`. */
   readonly delayMs: number;
-  /** The size of the log in bytes before the current process started. */
+  /** Size of the pod's log file when the current process started, in bytes. */
   readonly logBefore: number;
 }
 
@@ -106,7 +106,6 @@ export class PodProcess {
     this.#child?.kill('SIGKILL');
   }
 
-  /** Stops the pod and starts it again with `spec`. */
   async replace(spec: LocalProcess): Promise<void> {
     await this.stop();
     this.#spec = spec;
@@ -151,7 +150,7 @@ export class PodProcess {
     });
   }
 
-  /** Probes until the probe succeeds; kills the process if that takes too long. */
+  /** Repeats the startup probe until it succeeds. Kills the process if that takes too long. */
   #watch(probe: LocalProbe, probeCount: number, succeeded: () => void): void {
     // The first probes are frequent, and their failures do not count. Later probes follow the spec.
     const soon = probeCount < FAST_STARTUP_PROBES;
@@ -164,10 +163,7 @@ export class PodProcess {
     });
   }
 
-  /**
-   * Probes until the process ends. Calls `onResult` after each success, and after enough failures in a
-   * row.
-   */
+  /** Probes until the process ends. Reports each success, and failures from `failureThreshold` on. */
   #keepProbing(probe: LocalProbe, onResult: (fine: boolean) => void, failures = 0): void {
     this.#after(probe.periodMs, async (isCurrent) => {
       const fine = await this.#machine.probe(probe);

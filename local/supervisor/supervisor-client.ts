@@ -10,16 +10,14 @@ import { type ClusterStatus, type Message, onLines, type Request, sendLine } fro
 import type { PodStatus } from './pod-process.ts';
 
 const POLL_MS = 5;
-/** Long enough for a new supervisor to end a killed one's processes, which takes their grace period. */
+/** Includes the grace period of old pods, which a new supervisor ends if the previous one was killed. */
 const START_TIMEOUT_MS = 180_000;
 
-/** Undefined if no supervisor is running. */
 export async function findSupervisor(folder: StateFolder): Promise<SupervisorClient | undefined> {
   const socket = await tryConnect(folder.socket);
   return socket === undefined ? undefined : new SupervisorClient(folder, socket);
 }
 
-/** Returns the running supervisor, or starts one. */
 export async function requireSupervisor(folder: StateFolder): Promise<SupervisorClient> {
   const running = await findSupervisor(folder);
   return running ?? startSupervisor(folder);
@@ -93,7 +91,7 @@ export class SupervisorClient {
     });
   }
 
-  /** Stops waiting. The request continues. */
+  /** Stops waiting for the answer. The supervisor still carries out the request. */
   abandon(): void {
     this.#socket.destroy();
   }

@@ -45,7 +45,8 @@ export class Supervisor {
   /**
    * Changes the cluster to `desired`. Rejects if a pod cannot start while other pods still wait to be
    * changed. Those pods keep their old configuration, so a bad configuration takes down only one pod. A
-   * later call continues if the failed pod is ready, was stopped on purpose, or is reconfigured.
+   * later call changes them if the failed pod is ready by then, was stopped on purpose, or gets new
+   * settings.
    */
   apply(desired: Desired): Promise<void> {
     return this.#enqueue(async () => {
@@ -93,7 +94,6 @@ export class Supervisor {
     pod.kill();
   }
 
-  /** Kills all pods at once, for a supervisor that is about to end. */
   killAll(): void {
     for (const pod of this.#pods.values()) pod.kill();
   }

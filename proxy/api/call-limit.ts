@@ -51,7 +51,7 @@ export class CallLimit {
     return own;
   }
 
-  /** Throws if there is no room. Returns the connection's use of the reserve if the call needs it. */
+  /** Throws if there is no room. If the call needs the reserve, returns the connection's usage. */
   requireRoom(remote: Address, count: number, bytes: number): Amount | undefined {
     const all = this.#all;
     const max = this.#max;
@@ -103,7 +103,7 @@ export class CallLimit {
   }
 }
 
-/** A single call counts as at most three quarters of the limit, so it leaves the reserve free. */
+/** One call counts as at most three quarters of the limit, so that the reserve stays free. */
 function counted(amount: number, max: number): number {
   return Math.min(amount, (max * 3) / 4);
 }

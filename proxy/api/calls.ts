@@ -58,7 +58,7 @@ const sendResult = message({
 
 const ackEntry = { messageId: [1, text], receiptHandle: [2, text] } as const;
 
-/** Only one is set. */
+/** Only one of the fields is set. */
 const offsetOption = message({
   policy: [1, optional(int)],
   offset: [2, optional(long)],
@@ -210,11 +210,11 @@ export interface CallContext {
   readonly consumerId?: string;
   /** The header fields that tell a broker the client's user; undefined without authentication. */
   readonly clientFields: Readonly<Record<string, string>> | undefined;
-  /** By the monotonic clock; `Infinity` without a deadline. */
+  /** The call's deadline on the monotonic clock, or `Infinity` if the call has none. */
   readonly deadlineMs: number;
 }
 
-/** Returns the last response of the call, or throws an error that `statusOf` knows. */
+/** A handler returns the last response of its call, or throws an error that `statusOf` knows. */
 export type Handlers<Names extends CallName = CallName> = {
   readonly [N in Names]: (
     request: Request<N>,

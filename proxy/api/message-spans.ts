@@ -8,7 +8,7 @@ import { codeName, OK } from './status.ts';
 interface Sent {
   readonly topic: string;
   readonly id: string;
-  /** In the format of the log. */
+  /** The message's properties, encoded as in the commit log. */
   readonly properties: string;
 }
 

@@ -40,7 +40,7 @@ export const DIGEST_TYPE = { MD5: 2 } as const;
 export const RESOLUTION = { COMMIT: 1, ROLLBACK: 2 } as const;
 export const TRANSACTION_SOURCE = { CLIENT: 1, SERVER_CHECK: 2 } as const;
 
-/** The language names of the remoting protocol, by the number in a user agent. */
+/** The language names of the remoting protocol, indexed by the language number in a user agent. */
 export const LANGUAGES: readonly string[] =
   'OTHER JAVA CPP DOTNET GO RUST PYTHON PHP NODE_JS RUBY OBJECTIVE_C DART KOTLIN'.split(' ');
 

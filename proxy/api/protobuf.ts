@@ -42,7 +42,7 @@ export type Written<T> = T extends Buffer | string | number | boolean | undefine
     : { readonly [Name in keyof T]?: Written<T[Name]> | undefined };
 
 export interface MessageCodec<T> extends Kind<T> {
-  /** The result shares no memory with `buffer`, except for very large bytes. Throws `MalformedFrame`. */
+  /** Throws `MalformedFrame`. The result shares only very large `bytes` fields with `buffer`. */
   decode(buffer: Buffer, start?: number, end?: number): T;
   /** Replaces the content of `writer`. */
   encode(writer: WireWriter, value: Written<T>): void;
@@ -81,7 +81,7 @@ export const float = kind<number>(
 /** Values of this size need no copy: they span frames, so the gRPC server never overwrites them. */
 const KEPT_BYTES_MIN = 256 * 1024;
 
-/** A copy, unless the value is large and makes up most of its message. */
+/** Returns a copy of the value, unless the value is large and makes up most of its message. */
 function readBytes(reader: WireReader): Buffer {
   const { buffer } = reader;
   const value = buffer.subarray(reader.advance(reader.varint()), reader.at);
@@ -124,7 +124,7 @@ const NANOS_TAG = 0x10;
 /** The year 9999, where Google's types end. */
 const MILLIS_MAX = 253_402_300_799_000;
 
-/** In whole milliseconds. */
+/** Google's `Duration`, as a number of whole milliseconds. */
 export const duration = optional(
   kind<number>(
     'Duration',
@@ -239,7 +239,7 @@ export function message<const F extends Table>(
   return codec as never;
 }
 
-/** Returns a factory of objects with the defaults. V8 would not optimize one spread for all types. */
+/** Compiles a factory of objects with the defaults. V8 would not optimize a shared `{ ...x }`. */
 function factoryOf(fields: readonly Field[]): () => Values {
   const names = fields.map(({ name }) => name).join();
   // oxlint-disable-next-line typescript/no-implied-eval -- the names come from our own tables

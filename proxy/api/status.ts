@@ -128,7 +128,6 @@ export function overallStatus(entries: readonly { readonly status: Status }[]): 
   return { code: CODE.MULTIPLE_RESULTS, message: 'The entries have different results' };
 }
 
-/** Quotes and shortens a client's text for an error message. */
 export function quoted(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text);
 }
@@ -139,7 +138,7 @@ export function statusFor(internalErrors: InternalErrors, call: string, error: u
   return status ?? { code: CODE.INTERNAL_SERVER_ERROR, message: INTERNAL_ERROR.remark };
 }
 
-/** `statusFor` for the remoting protocol. */
+/** Like `statusFor`, but returns an answer of the remoting protocol. */
 export function outcomeFor(
   internalErrors: InternalErrors,
   request: string,

@@ -112,7 +112,10 @@ export function needsInflation({ body, sysFlag }: DecodedRecord): boolean {
   return (sysFlag & SYS_FLAG.compressed) !== 0 && body[0] !== GZIP_FIRST_BYTE;
 }
 
-/** Undefined if the body is damaged or too large. It is then sent compressed, to not block its queue. */
+/**
+ * Decompresses the body. Returns undefined if the body is damaged or too large. The caller then
+ * delivers the body compressed, so that the message does not block its queue.
+ */
 export async function findPlainBody(
   clock: Clock,
   record: DecodedRecord,

@@ -1,6 +1,6 @@
 /**
  * A transaction id says where the half message is stored: `QUEUE_OFFSET:LOG_OFFSET:BROKER`. So any
- * proxy can end the transaction at any time, and none has to remember it.
+ * proxy can end the transaction at any time, and no proxy has to remember the transaction.
  */
 import { quoted, StatusError } from './status.ts';
 

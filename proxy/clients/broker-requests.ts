@@ -31,14 +31,14 @@ interface Target {
   consumerData(): ConsumerData[];
 }
 
-/** The stream of a producer that has used transactions in this topic. */
+/** Finds the telemetry stream of a producer that has used transactions in this topic. */
 export type FindChecker = (topic: string) => Call | undefined;
 
 const REPLY_MS_MAX = 5000;
 /** While a client has more unread bytes than this, its transaction checks wait in their brokers. */
 const UNSENT_BYTES_MAX = 1024 * 1024;
 const LOOK_MS = 10;
-/** A client with more unread bytes than this gets no request that has a time limit. */
+/** A client with more unread bytes than this gets no request that needs a reply. */
 const ASKED_BYTES_MAX = 16 * 1024 * 1024;
 
 const {
@@ -71,7 +71,6 @@ export class BrokerRequests {
     internalErrors.watch('a request of a broker', answered);
   }
 
-  /** Completes the request that the client has replied to. */
   settle(reply: Request<'Telemetry'>): void {
     this.#waiting.get((reply.threadStackTrace ?? reply.verifyMessageResult)?.nonce ?? '')?.(reply);
   }
@@ -95,7 +94,7 @@ export class BrokerRequests {
     });
     const record = decodeRecord(command.body);
     const { topic } = record;
-    // Prefer a client that uses transactions: in a MIXED topic, the chosen one may ignore checks.
+    // Prefer a client that uses transactions. Other producers of a MIXED topic may ignore checks.
     const { transactionTopics, telemetry } = this.#client;
     const checker =
       (transactionTopics.has(topic) ? telemetry : this.#findChecker(topic)) ?? telemetry;
@@ -124,7 +123,10 @@ export class BrokerRequests {
     send(telemetry, { notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
-  /** Resumes when the client has caught up. Checks must not be dropped, as a broker sends only a few. */
+  /**
+   * Reads from the broker again when the client has caught up. Transaction checks must not be dropped,
+   * because a broker repeats them only a few times.
+   */
   #resumeLater(broker: ClientConnection, checker: Call): void {
     this.#clock.after(LOOK_MS, () => {
       if (isBehind(checker) && !broker.closed) this.#resumeLater(broker, checker);

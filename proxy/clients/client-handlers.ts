@@ -17,7 +17,10 @@ interface ClientParts {
   readonly leases: { releaseAll(client: Client): void };
 }
 
-/** Settings are sent again, because the Node client hangs if they arrive before all its routes. */
+/**
+ * Node clients get their settings again after these delays. They hang if the settings arrive before all
+ * their routes.
+ */
 const REPEAT_SETTINGS_MS = [300, 3000];
 
 export function clientHandlers({
@@ -51,8 +54,7 @@ export function clientHandlers({
 
     async Heartbeat({ clientType }, context) {
       const client = clients.touch(context);
-      // Settings may be missing: after a change of proxy, several libraries open no new telemetry
-      // stream.
+      // Allow missing settings: several libraries open no new telemetry stream after a change of proxy.
       if (client.settings === undefined && clientType === 0) {
         throw new StatusError(
           'UNRECOGNIZED_CLIENT_TYPE',

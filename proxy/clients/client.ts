@@ -1,7 +1,7 @@
 /**
- * One gRPC client. It has its own connections to the brokers and is registered there like a remoting
- * client. So brokers know the members of a group on all proxies, their requests find the right
- * client, and closing the connections ends the client's long polls (ADR 17).
+ * One gRPC client. It has its own connections to the brokers, and registers with them like a remoting
+ * client. So a broker knows a group's members on all proxies, and can send requests to the right
+ * client. Closing the connections ends the client's long polls (ADR 17).
  */
 
 import type { Call } from '../../grpc/mod.ts';
@@ -67,7 +67,7 @@ export class Client {
     }));
   }
 
-  /** Undefined while users are not verified. */
+  /** Undefined if the proxy does not verify users. */
   get userName(): string | undefined {
     return this.clientFields?.[CLIENT_USER];
   }
@@ -76,7 +76,7 @@ export class Client {
     return LANGUAGES[this.settings?.userAgent.language ?? 0] ?? 'OTHER';
   }
 
-  /** Undefined while the client has no session here. */
+  /** The labels for metrics. Undefined while the client has no session with this proxy. */
   get labels(): ClientLabels | undefined {
     if (this.telemetry === undefined || this.settings === undefined) return undefined;
     const { clientType, userAgent } = this.settings;
@@ -100,7 +100,6 @@ export class Client {
     return this.settings !== undefined || !this.isAlive;
   }
 
-  /** Makes this stream the one that gets the client's commands, instead of any earlier stream. */
   attach(telemetry: Call, settings: Settings): void {
     this.settings = settings;
     this.#settingsMs = this.#clock.wallMs();
@@ -112,9 +111,7 @@ export class Client {
     };
   }
 
-  /**
-   * If the receive is cancelled, closes the broker connections. Otherwise the poll would take messages.
-   */
+  /** Cancelling the last receive closes the broker connections, so that its pop takes no messages. */
   beginReceive(call: Call, topic: string): void {
     this.receives.set(call, topic);
     call.onCancel = () => {
@@ -129,7 +126,7 @@ export class Client {
     void this.register();
   }
 
-  /** Sends a heartbeat to the brokers of the client's topics. The next one makes up for a failure. */
+  /** Sends a heartbeat to the brokers of the client's topics. A failed heartbeat is not repeated. */
   register(): Promise<void> {
     return this.#register().catch((error: unknown) => {
       this.#findingBrokers = undefined;
@@ -165,7 +162,6 @@ export class Client {
     );
   }
 
-  /** Empty for a producer. */
   consumerData(): ConsumerData[] {
     if (this.settings?.subscription === undefined) return [];
     const { group, subscriptions } = this.settings.subscription;

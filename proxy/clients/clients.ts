@@ -31,7 +31,7 @@ export interface ClientsParts {
 }
 
 interface Charge {
-  /** The address of the connection. */
+  /** The remote address of the connection that is charged. */
   readonly owner: string;
   readonly bytes: number;
 }
@@ -61,7 +61,7 @@ export class Clients {
     return this.#charges.keys();
   }
 
-  /** Never returns the client of another user. If the call was not verified, the id alone decides. */
+  /** Never returns another user's client. If call or client is unverified, only the id is compared. */
   find({ clientId, clientFields }: CallContext): Client | undefined {
     const caller = clientFields?.[CLIENT_USER];
     let unverified: Client | undefined;
@@ -158,7 +158,7 @@ export class Clients {
     this.#charges.delete(client);
   }
 
-  /** Only a client of the same user may get the check, as the broker verified that user's rights. */
+  /** Finds a producer for a transaction check. It must have the user that the broker authorized. */
   #findChecker(topic: string, asked: Client): Call | undefined {
     for (const { telemetry, transactionTopics, userName } of this.all) {
       const isFitting = userName === asked.userName && transactionTopics.has(topic);

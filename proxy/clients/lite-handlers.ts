@@ -1,4 +1,4 @@
-/** SyncLiteSubscription: every broker group of the parent topic gets each change. */
+/** Handles SyncLiteSubscription: sends each change to every broker group of the parent topic. */
 import {
   groupAttribute,
   LITE_ACTIONS,
@@ -125,7 +125,7 @@ async function requireBound(
   );
 }
 
-/** Applies the change. Returns an undo function, which like the client undoes only a partial add. */
+/** Applies the change, and returns an undo function. As in the client, only a partial add is undone. */
 function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number): () => void {
   const kept = action.startsWith('PARTIAL') ? copy.liteTopics : new Set<string>();
   const offered = action.endsWith('ADD') ? [...new Set(liteTopicSet)] : [];
@@ -144,7 +144,7 @@ function apply(copy: LiteCopy, { action, liteTopicSet }: Change, quota: number):
   };
 }
 
-/** Uses the client's own connections, so that a broker can report a lost lite topic to it. */
+/** Uses the client's own connections, so that a broker can notify the client of a lost lite topic. */
 async function forward(
   cluster: Cluster,
   sender: Pick<Client, 'remoting'>,
@@ -168,7 +168,7 @@ async function forward(
   await Promise.all(topic.brokers.filter(isReadable).map(({ brokerName }) => tell(brokerName)));
 }
 
-/** The broker groups that must get a plain new subscription. Undefined means all broker groups. */
+/** The broker groups that must get the change before the call succeeds. Undefined means all. */
 function findNeededBrokers(topic: Topic, change: Change): Set<string | undefined> | undefined {
   if (change.action !== 'PARTIAL_ADD' || change.offsetOption !== undefined) return undefined;
   const names = new Set(change.liteTopicSet.map((name) => topic.queueOf(name)?.brokerName));

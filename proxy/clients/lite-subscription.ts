@@ -6,7 +6,7 @@ import { type LiteSubscription, liteSubscriptions } from '../../protocol/bodies/
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 
-/** After three missed repeats the copy is outdated, because the client must be using another proxy. */
+/** The copy is outdated after this time. A client that missed three repeats uses another proxy. */
 const CURRENT_MS = 95_000;
 
 export class LiteCopy {
@@ -25,7 +25,6 @@ export class LiteCopy {
   }
 }
 
-/** Sends a change to one broker. `fields` name the client's user. */
 export function sendSubscription(
   remoting: RemotingClient,
   address: string,

@@ -102,7 +102,7 @@ export async function completeSettings(
   };
 }
 
-/** Refuses a consumer of another kind than its group, because it would receive the wrong messages. */
+/** Refuses a lite consumer in an ordinary group, and vice versa: it would get the wrong messages. */
 function requireMatchingKind(
   { clientType, subscription }: Settings,
   group: SubscriptionGroupConfig,
@@ -121,7 +121,7 @@ function requireMatchingKind(
   );
 }
 
-/** Uses defaults only if the group is missing. After other errors, a FIFO group would lose its order. */
+/** Uses defaults only if the group is missing. Otherwise they could make a FIFO group unordered. */
 function defaultsIfMissing(error: unknown): SubscriptionGroupConfig {
   if (statusOf(error).code !== CODE.CONSUMER_GROUP_NOT_FOUND) throw error;
   return subscriptionGroupConfig.fallback();
@@ -148,7 +148,8 @@ function isOldNodeClient({ userAgent: { language, version } }: Settings): boolea
 
 /**
  * Adapts the retry policy for the old Node client, which ignores a list of pauses and reads seconds as
- * milliseconds. It would use up all retries at once, and give up a FIFO message at its first failure.
+ * milliseconds. Otherwise it would use up all retries at once, and drop a FIFO message at its first
+ * failure.
  */
 function forOldNodeClient({
   maxAttempts,

@@ -19,7 +19,6 @@ export class ByTenant<T extends { close(): Promise<void> }> {
     this.#create = create;
   }
 
-  /** The value for the tenant of the user that these request fields name. */
   of(fields: Readonly<Record<string, string>> | undefined): T {
     const userName = fields?.[CLIENT_USER];
     const tenant = userName && this.#tenants.findTenant(userName);

@@ -10,9 +10,9 @@ import type { Clock } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
 
 const ENTRIES_MAX = 20_000;
-/** A value this new is not loaded again, so that many failing calls cause only one load. */
+/** A value younger than this is not loaded again, so that many failing calls cause only one load. */
 const FRESH_MS = 100;
-/** How long `fresh` waits if there is an old value. */
+/** How long `fresh` waits for the new value before it returns the old value. */
 const WAIT_MS = 500;
 
 export class Cache<T> {
@@ -33,7 +33,7 @@ export class Cache<T> {
     this.#load = load;
   }
 
-  /** The known value, unless it has not been used for a long time. */
+  /** The cached value, if it is at most twice `refreshMs` old. Reloads it after `refreshMs`. */
   find(name: string): T | undefined {
     const entry = this.#entries.get(name);
     if (entry === undefined) return undefined;
@@ -46,7 +46,6 @@ export class Cache<T> {
     return entry.value;
   }
 
-  /** The known value, however old. */
   findLast(name: string): T | undefined {
     return this.#entries.get(name)?.value;
   }

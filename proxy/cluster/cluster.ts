@@ -25,13 +25,13 @@ import { LargeTopics } from './large-topics.ts';
 import { isUnavailable, Masters, noBroker } from './masters.ts';
 import { Topic } from './topic.ts';
 
-/** How long a missing topic is kept. A new name server lacks it until the brokers have registered. */
+/** How long a topic is kept after it has left the routes. A new name server knows no topics yet. */
 const MISSING_MS_MAX = 60_000;
 
 export class Cluster {
   /** For short calls that belong to no single client. */
   readonly remoting: RemotingClient;
-  /** For requests about single messages. There are very many, and they must not delay other calls. */
+  /** For the many requests about single messages, so that they do not delay other calls. */
   readonly perMessage: RemotingClient;
   /** Replaces `remoting` and `perMessage` for requests that name a user. */
   readonly ofUsers: ByTenant<RemotingClient> = new ByTenant(this, () => this.newRemoting());
@@ -46,7 +46,6 @@ export class Cluster {
   readonly #sharedLimits: SharedLimits;
   readonly #checksTypes: boolean;
 
-  /** `sharedLimits` apply to the connections of individual clients. */
   constructor(runtime: Runtime, config: ProxyConfig, sharedLimits: SharedLimits) {
     const { clock, random } = runtime;
     this.#runtime = runtime;
@@ -76,7 +75,7 @@ export class Cluster {
     this.internalErrors.watch(work, running.catch(ignoreFailure));
   }
 
-  /** Separate connections to the brokers. The caller closes them. */
+  /** Creates a client with its own connections to the brokers. The caller must close it. */
   newRemoting(options: RemotingClientOptions = {}): RemotingClient {
     return new RemotingClient(this.#runtime, options);
   }
@@ -106,13 +105,12 @@ export class Cluster {
     return this.masters.call(brokerName, call, 'reader');
   }
 
-  /** The topic, if it is known and takes messages of this type. */
   findTopicFor(name: string, type: MessageType): Topic | undefined {
     const topic = this.topics.find(name);
     return this.#checksTypes && topic?.accepts(type) === false ? undefined : topic;
   }
 
-  /** Reads the topic again before it refuses, because its type may just have been changed. */
+  /** Reloads the topic before it refuses a message type, because the type may just have changed. */
   async requireTopicFor(name: string, type: MessageType): Promise<Topic> {
     const topic = this.findTopicFor(name, type) ?? (await this.topics.fresh(name));
     if (!this.#checksTypes || topic.accepts(type)) return topic;
@@ -169,7 +167,7 @@ export class Cluster {
     );
   }
 
-  /** A group is ordered if any broker says so, because other brokers may have created it with defaults. */
+  /** The group is ordered if any broker says so. The others may have created the group with defaults. */
   async #loadGroup(
     key: string,
     previous: SubscriptionGroupConfig | undefined,
@@ -202,7 +200,7 @@ export class Cluster {
   }
 }
 
-/** Short if there are several brokers, so that a frozen one does not use up a client's deadline. */
+/** A short timeout if there are several brokers, so that a frozen broker costs a client little time. */
 function timeoutFor({ length }: readonly unknown[]): number | undefined {
   return length > 1 ? 1200 : undefined;
 }

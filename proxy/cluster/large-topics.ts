@@ -27,8 +27,8 @@ export class LargeTopics {
   }
 
   /**
-   * While fetched answers wait for memory, no answer of about the same or a larger size is fetched.
-   * This applies only to the topics of the waiting answers, or to all topics above `WAITING_BYTES_MAX`.
+   * Returns false if a fetched answer of about this or a smaller size waits for memory, and belongs to
+   * one of `topics`. If more than `WAITING_BYTES_MAX` bytes wait, the topic does not matter.
    */
   mayFetch(bytes: number, topics: Iterable<string>): boolean {
     if (this.#waitingSizes.subarray(Math.clz32(bytes)).every((count) => count === 0)) return true;
@@ -48,7 +48,7 @@ export class LargeTopics {
     else if (length > 0 && length <= LARGE_BYTES) this.#names.delete(topic);
   }
 
-  /** Throws a `Failure` if a large answer would not fit. `hasRoomFor` checks the client's side. */
+  /** Throws a `Failure` if a large answer would not fit. `hasRoomFor` checks the client's connection. */
   requireRoom(topic: string, hasRoomFor: (bytes: number) => boolean): void {
     if (!this.#names.has(topic)) return;
     if (hasRoomFor(TYPICAL_BYTES) && !this.#toBrokers.budget.hasQueue) return;

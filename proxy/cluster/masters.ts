@@ -14,7 +14,7 @@ const ALL = '';
 const REFRESH_MS = 5000;
 /** How long sends avoid a broker after it has failed. */
 const AVOID_MS = 5000;
-/** Longer than `AVOID_MS`, because each attempt at a silent broker uses up a client's deadline. */
+/** How long sends avoid a broker after a timeout. Longer, as each attempt costs a client's deadline. */
 const AVOID_SILENT_MS = 30_000;
 const RETRY_PAUSE_MS = 100;
 /** How long a call is repeated after its first failure. Clients wait three seconds by default. */
@@ -92,7 +92,7 @@ export class Masters {
     return [...new Set([...masters.keys(), ...this.#slaves.keys()])].sort();
   }
 
-  /** Undefined if the name servers must be asked first. */
+  /** Returns the master's cached address, or undefined if the name servers must be asked first. */
   findAddress(brokerName: string): string | undefined {
     return this.hasFailed(brokerName) ? undefined : this.#addresses.find(ALL)?.get(brokerName);
   }
@@ -143,13 +143,12 @@ export class Masters {
     try {
       return await call(address);
     } catch (error) {
-      // The proxy cancels a call by closing its connection: that is no failure of the broker.
+      // The proxy cancels a call by closing the connection. That does not count as a broker failure.
       if (caller.call.isOpen && isUnavailable(error)) this.noteFailure(brokerName, error);
       throw error;
     }
   }
 
-  /** Calls the broker, and retries while it is unavailable. */
   async call<T>(
     brokerName: string,
     call: (address: string) => Promise<T>,

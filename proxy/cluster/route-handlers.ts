@@ -37,8 +37,8 @@ export function routeHandlers({
       const topic = await cluster.topics.fresh(name);
       const { type } = topic;
       const takesAll = type === 'MIXED' || !config.enableTopicMessageTypeCheck;
-      // A topic that takes all types lists only the old ones, because older libraries fail on a type
-      // that they do not know.
+      // If a topic accepts all message types, list only the four oldest types. Older libraries fail on
+      // a type that they do not know.
       const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
         .filter(
           ([known, number]) => known === type || (takesAll && number <= MESSAGE_TYPE.TRANSACTION),

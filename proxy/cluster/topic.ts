@@ -9,8 +9,9 @@ import { isDerivedTopic, PERMISSION, queueIndexOf } from '../../protocol/mod.ts'
 import type { MessageType } from '../api/stored-message.ts';
 
 /**
- * A broker that vanishes from the route keeps its message groups for this long. If they moved to
- * another broker, their new messages would overtake the messages that wait on the first broker.
+ * FIFO message groups stay assigned for this long to a broker that has vanished from the route. If they
+ * moved to another broker, their new messages would overtake the messages that wait on the first
+ * broker.
  */
 const ABSENCE_MS_MAX = 600_000;
 /** Maximum number of a topic's queues that are used on one broker. */
@@ -40,11 +41,9 @@ export interface TopicFacts {
 export class Topic {
   readonly name: string;
   readonly type: string;
-  /** Sorted by broker name. */
   readonly brokers: readonly QueueData[];
-  /** Undefined unless it is a static topic. */
   readonly logical: LogicalQueues | undefined;
-  /** Set while the name servers do not know the topic. */
+  /** Since when the name servers have not known the topic. Undefined while they know it. */
   missingSinceMs: number | undefined;
   readonly #writable: ReadonlyMap<string, Writable>;
   readonly #queues: readonly Queue[];
@@ -85,7 +84,7 @@ export class Topic {
     return this.type === type || this.type === 'MIXED' || isDerivedTopic(this.name);
   }
 
-  /** The broker that serves a queue of the route now; undefined if there is none. */
+  /** The broker that currently serves this queue of the route, or undefined if no broker does. */
   brokerOf(brokerName: string, queueId: number): string | undefined {
     if (this.logical !== undefined) return this.logical.servers.get(queueId);
     const broker = this.brokers.find((one) => one.brokerName === brokerName);
@@ -125,7 +124,7 @@ function queuesOf(brokers: ReadonlyMap<string, Writable>): Queue[] {
     .sort(byBrokerName);
 }
 
-/** The queues by id. A closed queue stays in the list, so that no message group changes its queue. */
+/** The queues by id. An unwritable queue keeps its index, so that no message group changes queues. */
 function logicalQueuesOf(
   { count, servers }: LogicalQueues,
   brokers: ReadonlyMap<string, Writable>,

@@ -9,13 +9,13 @@ import { Cache } from './cache.ts';
 import type { Cluster } from './cluster.ts';
 import { noBroker } from './masters.ts';
 
-/** A change of a user or its rules takes effect after this time, or at most after twice this time. */
+/** A change of a user or its rules takes effect within twice this time. */
 const REFRESH_MS = 5000;
 const NAME_LENGTH_MAX = 128;
 const TIMEOUT_MS = 1200;
 const REMEDY = 'give brokers and proxies the same innerClientAuthenticationCredentials';
 
-/** Empty if there is no such user. */
+/** A user, and the broker group that returned it. Both are undefined if the user does not exist. */
 interface Found {
   readonly user?: StoredUser;
   readonly brokerName?: string;
@@ -97,7 +97,7 @@ export class Users {
   }
 }
 
-/** If a broker withholds a password for lack of a key, keeps the known password of the same version. */
+/** Fills in passwords that the broker could not decrypt, from `known` if the versions are equal. */
 function withKnownPasswords(user: StoredUser, known = user): StoredUser {
   const sourceOf = (field: 'password' | 'otherPassword'): StoredUser => {
     const version = user.versions?.get(field);

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { quoted, StatusError } from '../api/status.ts';
 import { type Field, type Fields, refuseName } from './fields.ts';
 
-/** The same as the limit of fields in a gRPC request. `JSON.parse` needs up to 100 bytes per value. */
+/** Maximum number of values in a JSON body, as for gRPC. `JSON.parse` needs up to 100 bytes for each. */
 const VALUES_MAX = 200_000;
 const ESCAPED = /[%+\x80-\xff]/;
 const MEMBER = /^(\w+)\[(.*)\]$/s;
@@ -86,7 +86,6 @@ export function decodeJson(body: Buffer): unknown {
   }
 }
 
-/** Stops counting soon after `VALUES_MAX`. */
 function countValues(json: Buffer): number {
   let count = 0;
   for (let at = 0; at < json.length && count <= VALUES_MAX; at++) {

@@ -50,7 +50,7 @@ export const CODES_OF_TRANSPORT: Readonly<Record<RefusalStatus, string>> = {
   431: 'REQUEST_HEADER_FIELDS_TOO_LARGE',
 };
 
-/** The exceptions. Every other gRPC code begins with the digits of its HTTP status. */
+/** HTTP statuses of the gRPC codes whose first three digits are not the right HTTP status. */
 const STATUSES = new Map<number, HttpError['status']>([
   [CODE.MESSAGE_BODY_EMPTY, 400],
   [CODE.MESSAGE_PROPERTIES_TOO_LARGE, 400],

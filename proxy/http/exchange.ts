@@ -1,7 +1,6 @@
 /**
- * One HTTP request, in the shape of the gRPC call that the shared handlers expect. When a receive
- * writes a message to it, the message goes to the client as JSON at once, so the memory budget counts
- * it.
+ * One HTTP request, in the shape of the gRPC call that the shared handlers expect. Each message that a
+ * receive writes is sent to the client as JSON at once, so that the memory budget counts the message.
  */
 import { type Call, GRPC_STATUS, type HttpCall } from '../../grpc/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
@@ -19,7 +18,7 @@ export class Exchange implements Call {
   timeoutMs = Infinity;
   /** For the log and the metrics; undefined until the call is answered. */
   outcome: Pick<HttpError, 'code' | 'message'> | undefined;
-  /** Set by a receive. */
+  /** Converts a received message to JSON. The receive operation sets it. */
   toJson: ((message: ApiMessage) => unknown) | undefined;
   messageCount = 0;
   readonly #http: HttpCall;
@@ -56,7 +55,7 @@ export class Exchange implements Call {
     return this.#http.hasRoomFor(JSON_GROWTH * bytes);
   }
 
-  /** Takes one response of ReceiveMessage. */
+  /** Takes one encoded response of ReceiveMessage, and sends its message to the client as JSON. */
   write(buffer: Buffer, start: number, end: number): void {
     const { message } = calls.ReceiveMessage.response.decode(buffer, start, end);
     if (message === undefined || !this.isOpen) return;
@@ -66,7 +65,7 @@ export class Exchange implements Call {
     this.#http.write(json, 0, json.length);
   }
 
-  /** Ends a receive with the messages so far. */
+  /** Ends a receive with the messages that were written so far. */
   end(status: number = GRPC_STATUS.OK, message = ''): void {
     if (status === GRPC_STATUS.OK) this.answer(200, { messages: [] });
     else this.fail({ status: 401, code: 'UNAUTHORIZED', message });

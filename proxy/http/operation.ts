@@ -30,7 +30,7 @@ export interface Input<Query, Body> {
   readonly context: CallContext & { readonly call: Exchange };
 }
 
-/** All operations use POST, because browsers mark every POST from a web page, so it can be refused. */
+/** All operations use POST. Browsers mark each POST from a web page, so the proxy can refuse it. */
 export interface Operation<Query = unknown, Body = unknown, Result = unknown> {
   /** The path may have `{topic}` and `{group}`, the only names for which a right is needed. */
   readonly path: string;
@@ -76,7 +76,7 @@ export function itemErrorOf({ code = CODE.OK, message = '' }: Written<Status> = 
   return code === CODE.OK ? undefined : { code: codeName(code), message };
 }
 
-/** Derives the types of a handler from the fields of its row. */
+/** Returns `row` unchanged. It lets TypeScript infer the types of `run` from the row's fields. */
 export function operation<Query, Body, Result>(
   row: Operation<Query, Body, Result>,
 ): Operation<Query, Body, Result> {

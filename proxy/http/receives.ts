@@ -34,7 +34,7 @@ export function clientIdAt({ host }: Address): string {
 const MESSAGES_MAX = 32;
 /** If there are several broker groups, a receive waits this long at one, and then asks all again. */
 const ROUND_MS = 1000;
-/** The wait if there is one broker group. Short, as a pop on a shared connection cannot be cancelled. */
+/** How long a receive waits if there is one broker group. Short, because the pop cannot be cancelled. */
 const ONLY_GROUP_ROUND_MS = 5000;
 /** The pause between rounds. A round may end at once, for example if it finds only dead letters. */
 const PAUSE_MS = 10;
@@ -175,13 +175,14 @@ export const extend = operation({
 type Context = Input<unknown, unknown>['context'];
 
 /**
- * Polls the broker groups in rounds, because an HTTP client cannot choose a group as a gRPC client
- * does. Each round asks all groups, in a new order, and waits at the last one. A round fails if all
- * groups fail. Only a failure of the first round is reported; the client's next receive reports a later
- * failure.
+ * Polls the broker groups in rounds, because an HTTP client cannot choose a broker group as a gRPC
+ * client does. Each round asks all groups, in a new order, and waits at the last group. A round fails
+ * if all groups fail. Only a failure of the first round is reported; the client's next receive reports
+ * a later failure.
  *
  * A script may choose a new consumer name each time. So all consumers of one user at one address are
- * one client of the proxy, and share its connections to the brokers.
+ * one client of the proxy, and share its connections to the brokers. A pop on a shared connection
+ * cannot be cancelled.
  */
 async function poll(
   parts: OperationParts,

@@ -121,7 +121,7 @@ function bodyOf({ body, bodyBase64 }: ReturnType<typeof batchItem.read>): Buffer
   return body === undefined ? Buffer.from(bodyBase64, 'base64') : refuseBoth('body', 'bodyBase64');
 }
 
-/** A trace context that is not valid is ignored, as its standard says. */
+/** Merges the properties and the trace headers. Ignores an invalid trace context, as W3C requires. */
 function propertiesOf(
   own: readonly Pair[] = NONE,
   ofEvent: readonly Pair[] | undefined,

@@ -179,7 +179,6 @@ function resourceOf(encoded = ''): Resource {
   return { resourceNamespace: '', name: decodeText(encoded) };
 }
 
-/** The client id: from the query, or from the header that gRPC uses, or else made from the address. */
 function clientIdOf({ head, remote }: HttpCall, query: unknown): string {
   const named = (query as { consumer?: string }).consumer || head.headers.get(CONSUMER_HEADER);
   return named ? consumerName.read(named, CONSUMER_HEADER) : clientIdAt(remote);

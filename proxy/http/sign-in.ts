@@ -7,11 +7,11 @@ import type { HttpCall } from '../../grpc/mod.ts';
 import type { Shown } from '../access.ts';
 import type { ProxyConfig } from '../config.ts';
 
-/** The request names its user here, because users are never found by a token or certificate subject. */
+/** The header with the user's name. A token or a certificate alone is never used to find the user. */
 export const USER_HEADER = 'x-mq-access-key';
 export const SIGN_IN_HEADERS = ['authorization', USER_HEADER];
 
-/** An unchecked request gets 429, not 401: clients that share a gateway's connection must retry. */
+/** A request refused without a check gets 429, not 401, so that clients behind a gateway retry. */
 const CODES: Shown['codes'] = { denied: 'FORBIDDEN', unchecked: 'TOO_MANY_REQUESTS' };
 const COLON = 0x3a;
 const AUTHORIZATION = /^(basic|bearer) +([\w.~+/-]+=*)$/i;
@@ -45,11 +45,11 @@ function proofOf({ connection, head }: HttpCall, config: ProxyConfig): Proof {
   return { userName, token: value || undefined, isSignedWith: never, whyRefused };
 }
 
-/** Refuses a password on a connection that others can read, so that nobody gets used to sending it. */
+/** Refuses a password on an unencrypted connection, so that users do not get used to sending it. */
 function proofByPassword(encoded: string, isPrivate: boolean): Proof {
   const pair = Buffer.from(encoded, 'base64');
   const colon = pair.indexOf(COLON);
-  // Without a colon the text may be a password, which must not reach the log as a name.
+  // A text without a colon may be a password, so it must not reach the log as a user name.
   const userName = pair.toString(undefined, 0, Math.max(0, colon));
   const given = pair.subarray(colon + 1);
   return {
@@ -60,7 +60,7 @@ function proofByPassword(encoded: string, isPrivate: boolean): Proof {
   };
 }
 
-/** Takes constant time, wherever the buffers differ, and even if their lengths differ. */
+/** Compares in constant time, even if the lengths differ. */
 function isSame(given: Buffer, expected: Buffer): boolean {
   const hasSameLength = given.length === expected.length;
   return timingSafeEqual(given, hasSameLength ? expected : given) && hasSameLength;

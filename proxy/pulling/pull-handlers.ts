@@ -1,4 +1,4 @@
-/** The calls of consumers that keep their own offsets: pull, commit, and find places in a queue. */
+/** The calls of consumers that keep their own offsets: pull, commit, and look up offsets. */
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Handlers, Request } from '../api/calls.ts';
@@ -18,7 +18,7 @@ export function pullHandlers(
       QueueCall.run(parts, context, request, async (call) => {
         const consumerGroup = groupName(request.group);
         requireOffset(request.offset);
-        // Looking the group up creates it, if brokers allow that. A commit alone would not.
+        // The lookup creates a missing group, if the brokers allow that. A commit alone would not.
         await parts.cluster.group(consumerGroup, call.queue.topic);
         const { remark } = await call.ask(brokerRequests.UPDATE_CONSUMER_OFFSET, () => ({
           header: { ...call.queue, consumerGroup, commitOffset: request.offset },

@@ -148,7 +148,7 @@ async function read(
   const messages: Pulled[] = [];
   for (const stored of flatMap(decodeRecords(body), messagesIn)) {
     const queueOffset = stored.queueOffset + offsetDelta;
-    // A batch arrives as a whole, even if the offset is in the middle of it.
+    // A batch record arrives whole, even if the requested offset is in the middle of the batch.
     if (queueOffset < offset) continue;
     if (messages.length === messagesMax) return { status: OK, messages, nextOffset: queueOffset };
     const properties = parseProperties(stored.properties);

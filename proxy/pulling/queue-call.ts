@@ -1,8 +1,8 @@
 /**
  * A call about one queue, which the proxy passes on to the broker of that queue.
  *
- * It goes over the client's own connection and names the client. After the end of the log was lost, a
- * broker trusts only the offsets that it has told the same client (`broker/offsets/readers.ts`).
+ * The call uses the client's own connection, and contains the client id. A broker that has lost the end
+ * of its log trusts only offsets that it has given to the same client (`broker/offsets/readers.ts`).
  */
 
 import { CLIENT_ID, Failure, responseCodes } from '../../protocol/mod.ts';
@@ -31,7 +31,6 @@ export interface PullParts {
 type MessageQueue = Request<'PullMessage'>['messageQueue'];
 
 export class QueueCall {
-  /** The fields that name the queue in a request. */
   readonly queue: { readonly topic: string; readonly queueId: number };
   readonly #parts: PullParts;
   readonly #context: CallContext;
@@ -64,7 +63,7 @@ export class QueueCall {
     }
   }
 
-  /** Retries after a failover or a move of a static topic's queue, with a new request each time. */
+  /** Sends a request to the broker. Retries after a failover, or if a static topic's queue has moved. */
   async ask<Q, A>(row: TypedRow<Q, A>, requestOf: () => TypedRequest<Q>): Promise<Reply<A>> {
     const { clock, cluster } = this.#parts;
     const context = this.#context;

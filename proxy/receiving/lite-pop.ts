@@ -49,7 +49,7 @@ export async function popLite(address: string, pop: LitePop): Promise<Command> {
   return ask(false);
 }
 
-/** The messages of an answer. Their receipt handles have the offsets in their lite topics. */
+/** Reads the messages of an answer. A receipt handle holds the message's offset in its lite topic. */
 export function readLitePopped({ group, topic, brokerName }: PopSource, answer: Command): Popped[] {
   const {
     popTime: popMs,

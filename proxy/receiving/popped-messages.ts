@@ -40,8 +40,7 @@ export function readPopped(
     const properties = parseProperties(record.properties);
     const retry = retryFlagOf(record.hasTopic(topic) ? topic : record.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // A retried message carries its handle. In other messages, that property may be from an earlier
-    // pop.
+    // A retried message has its handle in this property. Other messages may have a stale handle there.
     const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle: PopHandle =
       brought?.popMs === popMs
@@ -58,7 +57,7 @@ export function readPopped(
   });
 }
 
-/** Views, which decode only the fields that are used. */
+/** Returns views of the records. A view decodes only the fields that are read. */
 export function recordsIn(body: Buffer): RecordView[] {
   const records: RecordView[] = [];
   for (let at = 0; at < body.length; ) {

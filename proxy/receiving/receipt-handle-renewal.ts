@@ -47,7 +47,9 @@ export class ReceiptHandleRenewal {
   readonly #byClient = new WeakMap<Client, Set<Lease>>();
   /** The leases of clients that have shut down, by broker, while a round of releases is under way. */
   readonly #released = new Map<string, Lease[]>();
-  /** The running rounds of renewals. Each broker and group has its own, so that none blocks another. */
+  /**
+   * Keys of the running renewal rounds. Each pair of broker and group has its own, independent round.
+   */
   readonly #renewing = new Set<string>();
   readonly #onFailure: (error: unknown) => void;
   readonly #timer: Timer;
@@ -99,11 +101,10 @@ export class ReceiptHandleRenewal {
     }
   }
 
-  /** Calls `settle` with the current form of a client's receipt handle. Success ends the lease. */
+  /** Calls `settle` with the latest renewal of the client's receipt handle. Success ends the lease. */
   settle<T>(receipt: ReceiptHandle, settle: (current: ReceiptHandle) => Promise<T>): Promise<T> {
     const lease = this.size === 0 ? undefined : this.#leases.get(keyOf(receipt));
-    // Use the lease only if the topic matches, because rights were checked for the topic in the
-    // request.
+    // Use the lease only if the topic matches: the access check saw only the topic in the request.
     const fits =
       lease?.firstPopMs === receipt.handle.popMs && lease.current.topic === receipt.topic;
     return fits ? this.#end(lease, settle) : settle(this.#requireUnexpired(receipt));
@@ -165,7 +166,7 @@ export class ReceiptHandleRenewal {
     return request;
   }
 
-  /** Refuses an expired handle, unless it is ordered: another proxy may have renewed that handle. */
+  /** Refuses an expired handle, except for an ordered message: another proxy may have renewed it. */
   #requireUnexpired(receipt: ReceiptHandle): ReceiptHandle {
     const lateMs = this.#clock.wallMs() - visibleMs(receipt);
     if (lateMs < 0 || receipt.handle.reviveQueueId === ORDERED_REVIVE_QUEUE) return receipt;
@@ -208,7 +209,7 @@ export class ReceiptHandleRenewal {
     });
   }
 
-  /** Skips the leases that have ended in the meantime. */
+  /** Runs `work` for a limited number of leases at a time. Skips leases that have ended meanwhile. */
   async #forEach(
     leases: readonly Lease[],
     work: (lease: Lease) => Promise<unknown>,

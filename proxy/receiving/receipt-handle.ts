@@ -5,7 +5,6 @@
 import { findPopHandle, formatPopHandle, type PopHandle } from '../../protocol/mod.ts';
 import { quoted, StatusError } from '../api/status.ts';
 
-/** Identifies one delivery of a message. */
 export interface ReceiptHandle {
   readonly group: string;
   readonly topic: string;
@@ -20,7 +19,7 @@ export function formatReceiptHandle({ handle, logOffset, liteTopic }: ReceiptHan
   return `${formatPopHandle(handle)} ${logOffset}${liteTopic ? ` ${liteTopic}` : ''}`;
 }
 
-/** `named` is the lite topic in the request, for a handle that RocketMQ's proxy has made. */
+/** `named` is the lite topic in the request. It is used for handles from RocketMQ's proxy. */
 export function parseReceiptHandle(
   group: string,
   topic: string,

@@ -68,7 +68,7 @@ const BATCH_MAX = 32;
 const FROM_LATEST = 1;
 /** A long poll ends this long before the deadline, so that its messages reach the client. */
 const DEADLINE_MARGIN_MS = 500;
-/** Brokers end a long poll this long before its time. */
+/** Brokers end a long poll this much earlier than requested. */
 const BROKER_EARLY_MS = 50;
 /** How long a broker may take beyond the polling time. */
 const ANSWER_MS_MAX = 6000;
@@ -95,7 +95,7 @@ export async function receive(
   try {
     const group = await parts.cluster.group(asked.group, asked.topic);
     const popped = await pop(parts, asked, group);
-    // Wait for memory. Otherwise the answer would be dropped, and its messages would lose an attempt.
+    // Wait for memory. Otherwise the answer would be dropped, and each message would lose a retry.
     if (!hasRoom(asked, popped)) await waitForMemory(parts, asked, popped);
     const exhausted = exhaustedOf(popped, group);
     const wanted = popped.filter((message) => {
@@ -114,7 +114,7 @@ export async function receive(
   }
 }
 
-/** Estimates the size of the bodies. The real size of a compressed body is not known yet. */
+/** Estimates the size of the bodies after decompression. */
 function bytesOf(popped: readonly Popped[]): number {
   return popped.reduce((sum, { record: { body, sysFlag } }) => {
     return sum + body.length * ((sysFlag & SYS_FLAG.compressed) === 0 ? 1 : INFLATION_GUESS);
@@ -332,8 +332,8 @@ function settleUnwanted(
 }
 
 /**
- * The broker has compared only the hash of the tag. A retry has passed the filter of an earlier
- * receive, so it is delivered even if the filter has changed since.
+ * Compares the tag, because the broker has compared only its hash. A retried message has passed the
+ * filter of an earlier receive, so it is delivered even if the filter has changed since.
  */
 function passesTags({ tags }: Filter, { properties, receipt }: Popped): boolean {
   const tag = properties.get(PROPERTY.TAGS) ?? '';
@@ -366,7 +366,7 @@ async function deliver(
     addedBytes += bytes - record.body.length;
     respond(call, response, { message: toApiMessage(record, properties, delivery) });
   };
-  // If other answers use up the memory meanwhile, the decompressed body is dropped, not kept waiting.
+  // If memory has run out during the decompression, drop the result and return false.
   const sendInflated = async (popped: Popped): Promise<boolean> => {
     const plain = await findPlainBody(clock, popped.record, roomBytes);
     const fits = (plain?.length ?? 0) <= LARGE_BYTES || call.hasRoomFor(bytesOf(messages));

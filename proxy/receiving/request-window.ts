@@ -1,6 +1,6 @@
 /**
  * Limits the requests about single messages that are in flight to each broker. Further requests wait,
- * and their groups are served in rotation. So a consumer that returns all its messages at once delays
+ * and their consumer groups take turns. So a consumer that returns all its messages at once delays
  * nobody.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
@@ -11,7 +11,7 @@ export const WINDOW = 256;
 export const WAITING_MAX = 50_000;
 /** Extra requests that may wait beyond the limit, for groups that have no request waiting. */
 const RESERVE = 5000;
-/** The longest wait. After this time, the client has given up. */
+/** A request that has waited this long is refused, because its client has given up. */
 export const WAIT_MS_MAX = 10_000;
 
 interface Waiter {

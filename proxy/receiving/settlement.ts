@@ -20,7 +20,7 @@ import { RequestWindow } from './request-window.ts';
 const BITS_MAX = 4096;
 const BATCH_MAX = 1024;
 const DEAD_LETTER_LEVEL = -1;
-/** The message id is needed only to tell a lost message from a new message at the same offset. */
+/** A longer message id is left out. The id only tells a lost message from a new one at its offset. */
 const ID_LENGTH_MAX = 256;
 
 interface Batch {

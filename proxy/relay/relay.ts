@@ -28,7 +28,7 @@ interface RelayParts {
 const OPEN_REQUESTS_MAX = 4096;
 /** The memory of an open request without its body, estimated. */
 const REQUEST_BYTES = 4096;
-/** A connection may use the reserve if it needs at most this much, and at most 1/8 of what is free. */
+/** A connection may use the reserve if it holds at most this many bytes, and 1/8 of the free reserve. */
 const MODEST_BYTES = 262_144;
 /** Long polls have their own memory: this multiple of the memory for other requests. */
 const POLL_FACTOR = 2;
@@ -43,12 +43,10 @@ export class Relay implements Dispatcher {
   readonly #access: ProxyAccess | undefined;
   readonly #openBytesMax: number;
   readonly #heartbeatMemory: HeartbeatMemory;
-  /** The memory of open requests, in total and for each broker. */
   #openBytes = 0;
   readonly #openBytesByBroker = new Map<string, number>();
   #openPolls = 0;
 
-  /** `openBytesMax` bounds the memory of all requests that wait for brokers. */
   constructor(parts: RelayParts, openBytesMax: number, access?: ProxyAccess) {
     this.#access = access;
     this.#openBytesMax = openBytesMax;
@@ -150,7 +148,7 @@ export class Relay implements Dispatcher {
     if (openRequests > OPEN_REQUESTS_MAX || !this.#hasMemory(command, connection)) return false;
     if (pollingMsOf(command) === 0) return true;
     const pollsMax = (POLL_FACTOR * this.#openBytesMax) / REQUEST_BYTES;
-    // The last quarter of the limit is reserved for connections that use less than their share.
+    // Connections that use less than their share may use the last quarter of the limit.
     const isModest = openRequests * this.sessions.size <= pollsMax / 2;
     return this.#openPolls <= (isModest ? pollsMax : (pollsMax * 3) / 4);
   }

@@ -1,5 +1,5 @@
 /**
- * Routes each request of a remoting client. A request without a row here goes to the broker that it
+ * Routes the requests of remoting clients. A request that is not in `SPECIAL` goes to the broker it
  * names.
  */
 
@@ -80,12 +80,11 @@ export const relayedRequests: ReadonlyMap<
     .map(([name, { code }]) => [code, { name, serve: SPECIAL[name] ?? toNamed }]),
 );
 
-/** The broker that a request names; empty if it names none. */
 export function brokerNameOf({ fields }: Command): string {
   return fields['bname'] ?? fields['n'] ?? '';
 }
 
-/** The route of the name servers, with the proxy's address for every broker. */
+/** Answers with the name servers' route, but replaces every broker address with the proxy's address. */
 async function route({ cluster, config, connection, command }: Relayed): Promise<Outgoing> {
   const { topic, acceptStandardJsonOnly } =
     nameServerRequests.GET_ROUTEINFO_BY_TOPIC.request.decode(command.fields);
@@ -101,7 +100,7 @@ async function route({ cluster, config, connection, command }: Relayed): Promise
     host: config.remotingAccessAddr || connection.local.host,
     port: config.remotingAccessPort || connection.local.port,
   });
-  // Always name a master. Otherwise the client would not notice a new one for half a minute.
+  // Always list a master. Otherwise the client would need half a minute to notice a new master.
   const brokerDatas = found.brokerDatas.map((broker) => ({
     ...broker,
     brokerAddrs: new Map([[0, address]]),
@@ -130,8 +129,7 @@ async function toNamedIfTypeFits(
   if (topic !== undefined && request.config.enableTopicMessageTypeCheck && !isDerivedTopic(topic)) {
     requireTopicName(topic);
     await request.cluster.requireTopicFor(topic, type).catch((error: unknown) => {
-      // Refuse only a wrong message type. Other errors are left to the broker, which may create the
-      // topic.
+      // Refuse only a wrong message type. Leave other errors to the broker, which may create the topic.
       const { code, message } = statusOf(error);
       if (code === CODE.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE) {
         throw new Failure('IllegalMessage', message);
@@ -187,7 +185,6 @@ async function toAny(
 ): ReturnType<Serve> {
   return cluster.masters.callAny(await brokers, async (address) => {
     const answer = await session.forward(address, command).catch((error: unknown) => {
-      // The client has gone, which is no failure of the broker.
       if (connection.closed) return undefined;
       throw error;
     });

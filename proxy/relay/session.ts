@@ -27,13 +27,12 @@ const KEPT_HEARTBEAT_BYTES_MAX = 65_536;
 /** Smaller heartbeats are not counted, because the limit on connections bounds their memory. */
 const COUNTED_HEARTBEAT_BYTES_MIN = 2048;
 
-/** The memory for the heartbeats that all sessions keep. */
 export interface HeartbeatMemory {
   freeBytes: number;
 }
 
 export class Session {
-  /** Known after the first heartbeat. */
+  /** The labels for metrics. Undefined before the first heartbeat. */
   labels: ClientLabels | undefined;
   readonly #client: ServerConnection;
   readonly #remoting: RemotingClient;
@@ -50,8 +49,8 @@ export class Session {
       kind: 'remoting',
       mayRead: () => client.waitingBytes <= UNSENT_BYTES_MAX,
       onRequest: (command, broker) => this.#askClient(command, broker),
-      // Repeat the heartbeat on each new connection: a new master needs it, and the client would not
-      // know.
+      // Resend the heartbeat on each new connection. A new master needs it, and the client does not
+      // know that the master has changed.
       onConnected: (address) => {
         if (this.#heartbeat !== undefined) {
           cluster.inBackground('a heartbeat', this.#remoting.notify(address, this.#heartbeat));
@@ -81,7 +80,6 @@ export class Session {
     this.#countedBytes = 0;
   }
 
-  /** Resolves with the broker's answer; with undefined for a oneway request. */
   async forward(address: string, command: Command): Promise<Command | undefined> {
     if (isOneway(command)) {
       await this.#remoting.notify(address, command);

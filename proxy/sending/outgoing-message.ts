@@ -15,7 +15,7 @@ export interface OutgoingMessage {
   readonly group: string;
   readonly sysFlag: number;
   readonly bornMs: number;
-  /** In the format of the log. */
+  /** The message's properties, encoded as in the commit log. */
   readonly properties: string;
   readonly body: Buffer;
 }
@@ -105,7 +105,7 @@ function checkBody(config: ProxyConfig, { length }: Buffer): void {
   }
 }
 
-/** The properties, the tag and the keys, which share one limit. */
+/** Checks and encodes the user's properties, the tag and the keys. They share one size limit. */
 function userProperties(config: ProxyConfig, message: ApiMessage): string {
   const { userProperties: pairs } = message;
   const { tag = '', keys } = message.systemProperties;
@@ -148,7 +148,7 @@ function userProperty(key: string, value: string): string {
   return property(key, value);
 }
 
-/** The topic serves as the producer group: any of its producers may answer a check. */
+/** The topic name is the producer group, so any producer of the topic may answer a transaction check. */
 function transactionProperties(config: ProxyConfig, system: System, topic: string): string {
   const text = property(PROPERTY.TRANSACTION, 'true') + property(PROPERTY.PRODUCER_GROUP, topic);
   const seconds = Math.floor((system.orphanedTransactionRecoveryDuration ?? 0) / 1000);

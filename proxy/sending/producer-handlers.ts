@@ -22,7 +22,7 @@ interface ProducerParts {
   readonly sendLimit: CallLimit;
 }
 
-/** Limits ids, because these requests share their broker connection with other clients. */
+/** Maximum length of ids and handles, because the requests share a connection with other clients. */
 const ID_LENGTH_MAX = 1024;
 
 const DECISIONS = new Map<number, number>([
@@ -108,7 +108,6 @@ async function send(
   }
 }
 
-/** Checks all messages before the first one is sent. */
 function outgoingOf(
   { clock, config }: ProducerParts,
   { messages }: Request<'SendMessage'>,

@@ -1,7 +1,7 @@
 /**
- * Carries sends to brokers, on one connection for each broker. It does what `RemotingClient.request`
- * does, at a fraction of the cost: requests are written straight into the output, answers are read from
- * the input buffer, and one timer serves all sends.
+ * Carries sends to brokers, on one connection for each broker. It does the same as
+ * `RemotingClient.request`, but costs much less: requests are written straight into the output buffer,
+ * answers are read from the input buffer, and one timer serves all sends.
  */
 
 import {

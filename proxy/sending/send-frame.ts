@@ -1,4 +1,6 @@
-/** Writes SEND_MESSAGE_V2 with a binary header (`protocol/frames/header-binary.ts`) into an output. */
+/**
+ * Writes SEND_MESSAGE_V2 with a binary header (`protocol/frames/header-binary.ts`) to an output buffer.
+ */
 import {
   ACCESS_KEY,
   brokerRequests,
@@ -23,7 +25,7 @@ const HEADER_AT = 8;
 const OPAQUE_AT = 13;
 const FIELDS_AT = 29;
 const BINARY_HEADER = 1 << 24;
-/** The length of a one-letter key, the key, and the length of the value. */
+/** Size of what precedes a field's value: key length, one-letter key, and value length. */
 const FIELD_PREFIX_BYTES = 7;
 /** Enough for everything but the topic, the properties and the body. */
 const FIXED_BYTES_MAX = 256;
@@ -34,7 +36,7 @@ const COPIED_BYTES_MAX = 65_536;
 
 const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
 
-/** The default topic (`c`) does not exist, so that a send never recreates a deleted topic. */
+/** The default topic (`c`) names no real topic, so that a send never recreates a deleted topic. */
 const FIXED_FIELDS = { a: 'PROXY', c: '?', d: '1', h: '0' };
 const START = new Piece(
   encodeCommand({

@@ -1,6 +1,7 @@
 /**
  * Checks whether the time that a gRPC client has signed is recent. Most official clients write their
- * local time and add a `Z`, so every time zone is accepted unless the options list some.
+ * local time and add a `Z`. So every time zone is accepted, unless `grpcClientUtcOffsets` lists the
+ * zones.
  */
 import { listOf } from '../../access/mod.ts';
 import { rememberingLast } from '../../protocol/mod.ts';

@@ -3,7 +3,8 @@
  * sign-ins is over. The requests of one user on one connection are checked one after another, in their
  * order.
  *
- * Bounds: delayed requests may use `bytesMax` together, and so may all other requests.
+ * Bounds: the requests that wait after failed sign-ins may use `bytesMax` in total. All other requests
+ * may use another `bytesMax`.
  */
 import type { SignIn } from '../../access/mod.ts';
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
@@ -16,7 +17,7 @@ interface Check<T> {
   readonly userName: string;
   readonly user: User | Promise<User>;
   readonly bytes: number;
-  /** If it returns a promise, it is called again afterwards. */
+  /** Decides on the request. If it returns a promise, it is called again when the promise resolves. */
   readonly decide: (user: User) => T | Promise<void>;
 }
 
@@ -44,7 +45,7 @@ export class WaitingChecks {
     const mustWait = isBehind || user instanceof Promise || signIn.isSlowed(userName);
     const outcome = mustWait ? Promise.resolve(user) : check.decide(user);
     if (!(outcome instanceof Promise)) return outcome;
-    // The error is reported when the request's turn comes.
+    // Avoid an unhandled rejection. `takeTurn` reports the error later.
     outcome.catch(() => undefined);
     return this.#enqueue(check, outcome);
   }

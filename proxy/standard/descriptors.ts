@@ -80,7 +80,7 @@ class Types {
     this.#packageName = packageName;
   }
 
-  /** The full name of a message, which is added if it is new. */
+  /** Returns the full name of a message type, and adds the type if it is new. */
   nameOf(type: FieldType, name: string): string {
     if (typeof type === 'string') return `.google.protobuf.${type}`;
     const known = this.#names.get(type);

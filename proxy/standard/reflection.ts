@@ -33,7 +33,7 @@ const response = message({
 
 const SERVICES = { [SERVICE_NAME]: calls, [HEALTH_NAME]: healthCalls };
 
-/** By path. Both versions of the protocol have the same messages. */
+/** The reflection methods, with their paths. Both versions of the protocol have the same messages. */
 export function reflectionMethods(): [string, Method][] {
   let files: DescribedFile[] | undefined;
   const method = standardMethod({ request, streams: 'both' }, (asked, call) => {

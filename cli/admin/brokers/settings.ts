@@ -6,7 +6,6 @@ import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { jsonText, rowsText } from '../rows.ts';
 
-/** Prints the settings named in `keys`, or all settings if `keys` is empty. */
 export async function showConfig(
   invocation: Invocation,
   keys: readonly string[],

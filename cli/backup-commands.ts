@@ -31,7 +31,7 @@ export function addBackups(gantry: Command, outputOption: Option): void {
     .action(async (flags) => (await import('./commands/backups.ts')).prune(flags));
 }
 
-/** `more` has the help texts of further required options. */
+/** Adds the options for the bucket. `more` maps further required options to their help texts. */
 function withBucket(command: Command, more: Readonly<Record<string, string>>): Command {
   const needed = {
     '--endpoint <url>': 'the S3 server, such as https://s3.example.com',

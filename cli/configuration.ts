@@ -51,7 +51,7 @@ export function thisHost(): Host {
   };
 }
 
-/** RocketMQ's commands in the image set this variable (see `scripts/`). The folder need not exist. */
+/** The variable that replaces the working folder; `scripts/` sets it. The folder need not exist. */
 export const WORKING_FOLDER = 'GANTRY_WORKING_FOLDER';
 
 export function workingFolder(): string {

@@ -7,7 +7,7 @@ const SWITCHES = ['authenticationEnabled', 'authorizationEnabled'] as const;
 
 /**
  * `own` is the proxy's own configuration, and `merged` adds the broker's settings to it. If `own` is
- * complete by itself, problems are only warnings, because earlier versions started in that case.
+ * valid by itself, problems are only warnings, so that configurations of earlier versions still start.
  */
 export function judgeLocalProxy(
   broker: BrokerConfig,

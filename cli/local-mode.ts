@@ -17,7 +17,7 @@ import { type RoleArguments, type RoleDefinition, type RunningRole, runRole } fr
 
 type StartBroker = RoleDefinition<typeof brokerSchema.options>['start'];
 
-/** The proxy's settings are checked after the broker's settings have been added. */
+/** The proxy's schema without checks. They run later, after the broker's settings have been added. */
 const uncheckedProxy = { ...proxySchema, check: () => [] };
 
 /** A `key=value` argument goes to the proxy if only the proxy knows the key, or else to the broker. */
@@ -51,7 +51,7 @@ export async function runLocalMode(
   );
 }
 
-/** The broker also uses the name servers in the proxy's file. */
+/** The assignments that make the broker use the name servers in the proxy's file. */
 function nameServersFor(proxy: ProxyConfig, given: ReadonlySet<string>): string[] {
   if (proxy.namesrvDomain !== '') {
     return [

@@ -7,7 +7,7 @@ import { endOnSignals } from './starting-signals.ts';
 /** Exits quietly if the reader of the output, such as `head`, has closed the pipe. */
 function endOnBrokenPipe(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE') throw error;
-  // Do not exit if the command has its own listener, because it has work to finish.
+  // Do not exit if the command has its own error listener: such a command has work to finish.
   if (process.stdout.listenerCount('error') === 1) process.exit(exitCodes.Done.code);
 }
 
@@ -33,7 +33,7 @@ try {
   else await (await import('./scripts/run-script.ts')).runScript(words, { startRole, runCommand });
 } catch (error) {
   if (error instanceof Error && error.name === 'CommanderError') {
-    // The library has already printed the problem. Help and version are no errors.
+    // Commander has already printed the problem. It also throws after printing help or the version.
     const { exitCode } = error as { exitCode?: number };
     process.exitCode = exitCodes[exitCode === 0 ? 'Done' : 'Usage'].code;
   } else {

@@ -1,5 +1,5 @@
 /**
- * A required option of a command. The library's `requiredOption` is not used, because it reports a
+ * A required option of a command. Commander's `requiredOption` is not used, because it reports a
  * missing option before it looks for misspelt options, and a misspelling is nearly always the cause.
  */
 import type { Command, Option } from 'commander';

@@ -12,7 +12,7 @@ export function printJson(value: unknown): void {
   print(JSON.stringify(value, undefined, 2));
 }
 
-/** Formats rows under their headings. Each column is as wide as its widest cell. Cells are escaped. */
+/** Formats a table, and escapes its cells. */
 export function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
   const lines = [headings, ...rows].map((line) => line.map(showText));
   const widths = headings.map((_, column) => {
@@ -28,7 +28,6 @@ export function table(headings: readonly string[], rows: readonly (readonly stri
     .join('\n');
 }
 
-/** Prints rows as a table of the named columns, or unchanged as JSON. */
 export function printRows<Row extends object>(
   form: OutputForm,
   rows: readonly Row[],
@@ -75,7 +74,6 @@ export class Progress {
     this.#turning = setInterval(draw, SPIN_MS);
   }
 
-  /** Prints a line that is not overwritten later. */
   line(text: string): void {
     this.end();
     process.stderr.write(`${showLines(text)}\n`);

@@ -22,7 +22,7 @@ export function program(): Command {
     .version(ownVersion(), '-v, --version')
     .exitOverride()
     .hook('preSubcommand', async (_gantry, command) => {
-      // This is not reached for a role's plain command line, which `role-line.ts` handles.
+      // A role's plain command line never gets here, because `role-line.ts` reads it.
       const { addKeys } = await import('./role-help.ts');
       await addKeys(command);
     });

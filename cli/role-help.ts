@@ -16,7 +16,7 @@ const keys: Readonly<Record<string, () => Promise<Keys>>> = {
   operator: async () => (await import('../operator/mod.ts')).operatorSchema,
 };
 
-/** Adds the keys to the help of a command that runs a role; other commands stay unchanged. */
+/** Adds a role's configuration keys to its help. Does nothing for other commands. */
 export async function addKeys(command: Command): Promise<void> {
   const found = await keys[command.name()]?.();
   if (found !== undefined) command.addHelpText('after', keyLines(found, command));

@@ -1,7 +1,7 @@
 /**
- * Reads the plain command line of a role without the command-line library, because loading the library
- * takes a tenth of a broker's startup time. Any other command line is left to the library, which
- * handles help, abbreviations and errors.
+ * Reads the plain command line of a role without Commander, because loading that library takes a tenth
+ * of a broker's startup time. Any other command line is left to Commander, which handles help,
+ * abbreviations and errors.
  */
 import type { RoleArguments } from './role.ts';
 
@@ -11,7 +11,7 @@ export interface RoleLine extends RoleArguments {
 
 const ROLES = ['nameserver', 'broker', 'container', 'controller', 'proxy', 'operator', 'dashboard'];
 
-/** Undefined if the library should read the command line. */
+/** Undefined if Commander must read the command line. */
 export function readRoleLine([role, ...rest]: readonly string[]): RoleLine | undefined {
   if (role === undefined || !ROLES.includes(role)) return undefined;
   let file: string | undefined;

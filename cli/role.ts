@@ -18,7 +18,6 @@ import { configuration, type RoleSources } from './configuration.ts';
 import { serverRuntime } from './server-runtime.ts';
 import { answerSignals } from './starting-signals.ts';
 
-/** The result of `startBroker`, `startNameServer` and `startOperator`. */
 export interface RunningRole {
   /** The address that the role actually listens on. */
   readonly address: Address;
@@ -49,14 +48,14 @@ export interface RoleDefinition<T extends Options> {
   ) => Promise<RunningRole>;
   /** The role listens only on its management port, and serves that port itself. */
   readonly managesItself?: boolean;
-  /**
-   * Whether the role stores nothing that a bug could damage. If so, it survives unhandled rejections.
-   */
+  /** True if the role stores nothing that a bug could damage. It then survives unhandled rejections. */
   readonly isStateless?: boolean;
 }
 
 export interface RoleArguments extends RoleSources {
-  /** Whether to use a free management port if the default is taken. RocketMQ's files do not set one. */
+  /**
+   * Whether to use a free management port if the default is taken. RocketMQ's files name no such port.
+   */
   readonly mayMoveManagement?: boolean;
   /** Notes about the command line, for the log. */
   readonly notes?: readonly Note[];
@@ -66,7 +65,6 @@ export interface RoleArguments extends RoleSources {
   readonly proxy?: { readonly file: string | undefined } | undefined;
 }
 
-/** Loads the configuration, starts the role and runs it until it is told to stop. */
 export async function runRole<T extends Options>(
   { schema, start, managesItself = false, isStateless = false }: RoleDefinition<T>,
   options: RoleArguments,
@@ -177,7 +175,7 @@ function onSignals(
   });
 }
 
-/** Ends the process on a bug that is not contained. Kubernetes, the supervisor and replicas recover. */
+/** Ends the process on an uncaught error. Kubernetes or the supervisor restarts it. */
 function endOnBugs({ internalErrors, log }: Runtime, isStateless: boolean): void {
   const end = (error: unknown): void => {
     log.error('Ended by an error that nobody expected', { error });

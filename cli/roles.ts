@@ -75,7 +75,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   },
 };
 
-/** A small young heap is enough for a broker. But the minimum size slows transactions by a sixth. */
+/** A broker's young heap. It can be small, but V8's minimum size slows transactions by a sixth. */
 const BROKER_YOUNG_MIB = 3;
 
 async function runBroker(options: RoleArguments): Promise<void> {
@@ -128,7 +128,9 @@ function inlineMore(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=2500');
 }
 
-/** Makes V8 collect garbage earlier. By default its heap could hold four snapshots of a cluster. */
+/**
+ * Makes V8 collect garbage earlier. Otherwise the dashboard's heap holds up to four cluster snapshots.
+ */
 function collectEarlier(): void {
   process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=40');
 }

@@ -68,7 +68,7 @@ class Thread {
 
   #rest(signal: AbortSignal): void {
     signal.removeEventListener('abort', this.#stop);
-    // A stopped thread takes no more jobs.
+    // The abort has stopped the thread, so it cannot take more jobs.
     if (signal.aborted) return this.#end();
     this.#worker?.unref();
     this.#idle = this.#clock.every(IDLE_MS, () => this.#end());

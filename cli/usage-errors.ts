@@ -3,13 +3,12 @@ import type { Command } from 'commander';
 import { calledAs } from '../command/mod.ts';
 import { findNearest, withoutPasswords } from '../config/mod.ts';
 
-/** Applies to `command` and all commands below it. */
 export function explainUsageErrors(command: Command, words: readonly string[] = []): void {
   const typed = [calledAs(), ...words].join(' ');
   const what = command.commands.length > 0 ? 'shows all commands' : 'says what it takes';
   command
     .showHelpAfterError(`(${typed} --help ${what})`)
-    // Turn off the library's suggestions, which are often far off. `suggestion` replaces them.
+    // Turn off Commander's suggestions, which are often far off. `suggestion` replaces them.
     .showSuggestionAfterError(false)
     .configureOutput({
       outputError: (text, write) => write(explained(text, command)),

@@ -1,4 +1,4 @@
-/** Connects a command to `admin/`, and turns its errors into exit codes and advice. */
+/** Connects a command to the cluster, and turns the errors of `admin/` into exit codes and advice. */
 import { AdminError, type AdminErrorCode, type Connection, connect } from '../../admin/mod.ts';
 import { CommandError, type ExitName } from '../../command/mod.ts';
 import type { Invocation } from './invocation.ts';

@@ -7,7 +7,7 @@ export interface Invocation {
   /** host:port */
   readonly nameServers: readonly string[];
   readonly form: OutputForm;
-  /** The command name that started `gantry`, for commands that messages suggest. */
+  /** The name by which `gantry` was started. Messages use it when they suggest a command. */
   readonly gantry: string;
   /** Prints results to standard output. */
   print(text: string): void;

@@ -166,7 +166,7 @@ function securityOf(
   return { ...security, tls: { ...security.tls, certificateFile: certificate, keyFile: key } };
 }
 
-/** Reads credentials from the environment, because other users can see a process's arguments. */
+/** Takes credentials from the environment. Arguments would be visible to other users. */
 function signedIn(runtime: Runtime, { certificate }: ConnectionOptions): Runtime {
   const { GANTRY_ACCESS_KEY: accessKey, GANTRY_SECRET_KEY: secretKey } = process.env;
   const tokenFile = process.env['GANTRY_TOKEN_FILE'] || undefined;

@@ -9,7 +9,6 @@ import { parseAddress, splitAddresses } from '../../runtime/mod.ts';
 
 export interface NameServerOptions {
   readonly nameserver?: string | undefined;
-  /** Name of a local cluster. */
   readonly name?: string | undefined;
   readonly state: string;
 }

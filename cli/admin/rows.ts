@@ -3,7 +3,6 @@ import { showText } from '../../runtime/mod.ts';
 import { type OutputForm, table } from '../output.ts';
 import type { Invocation } from './invocation.ts';
 
-/** How many rows a list shows without `--count`. */
 export const DEFAULT_ROWS = 20;
 
 /** Maps each column heading to the function that formats its cells. */

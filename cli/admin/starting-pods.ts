@@ -1,6 +1,6 @@
 /**
- * A pod of a local cluster that was just killed or started is ready a moment later. Commands wait
- * for it instead of failing.
+ * Waits briefly for the starting pods of a local cluster, so that a command does not fail right after a
+ * pod was killed or started.
  */
 
 import { CommandError } from '../../command/mod.ts';
@@ -13,13 +13,13 @@ const POLL_MS = 50;
 
 export interface WaitOptions {
   readonly clock: Clock;
-  /** Shows what the command waits for. */
   readonly wait: (text: string) => void;
-  /** The pods that are starting, in the clusters of these name servers. */
+  /**
+   * Lists the pods that are starting. By default, asks the local clusters with the target's addresses.
+   */
   readonly starting?: () => Promise<readonly string[]>;
 }
 
-/** Resolves when no pod is starting any more, or after three seconds. */
 export async function untilStarted(
   target: TargetCluster,
   { clock, wait, starting = () => startingPods(target) }: WaitOptions,

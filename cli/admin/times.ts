@@ -1,8 +1,8 @@
 /**
- * Parses and prints times. One rule for all commands: a time without a zone is local time, and
- * printed times name their zone, so that they can be typed again anywhere.
+ * Parses and prints times. One rule for all commands: a time without a zone is local time, and printed
+ * times name their zone, so that they can be typed again anywhere.
  *
- * `timeZone` is a name such as `Europe/Berlin`; without it, the zone of this machine.
+ * `timeZone` is a name such as `Europe/Berlin`. The default is the zone of this machine.
  */
 
 /** Also accepts the form of RocketMQ's own tools: 2026-01-31#12:00:00:000. */
@@ -32,8 +32,8 @@ export function parseTime(text: string, timeZone?: string): Date | undefined {
 }
 
 /**
- * Prints a time to the millisecond, with the offset from UTC; a dash for never. A client may have set
- * any number, and a number that is not a valid date is printed unchanged.
+ * Formats a time to the millisecond, with the offset from UTC. Returns a dash for 0 or less ("never").
+ * A client may have set any number, so a number that is not a valid date is printed unchanged.
  */
 export function showTime(timestamp: number, timeZone?: string): string {
   if (timestamp <= 0) return '-';
@@ -43,7 +43,6 @@ export function showTime(timestamp: number, timeZone?: string): string {
   return minutes === 0 ? local : local.replace('Z', showOffset(minutes));
 }
 
-/** How often something happened: `once`, or `3 times`. */
 export function showTimes(count: number): string {
   return count === 1 ? 'once' : `${count} times`;
 }
@@ -51,7 +50,7 @@ export function showTimes(count: number): string {
 /** Converts a local time of the zone, given as if it were UTC, to a timestamp. */
 function fromLocal(local: number, timeZone: string | undefined): number {
   const guess = local - offsetMinutes(local, timeZone) * MINUTE_MS;
-  // Use the offset at `guess`, because it may differ near a change of daylight saving time.
+  // Look up the offset again at `guess`, because daylight saving time may change in between.
   return local - offsetMinutes(guess, timeZone) * MINUTE_MS;
 }
 

@@ -17,7 +17,6 @@ export interface Screen {
 export interface WatchOptions {
   readonly periodMs: number;
   readonly screen: Screen;
-  /** The text to show for an error. */
   readonly explain: (error: unknown) => Promise<string>;
 }
 
@@ -85,7 +84,6 @@ function collecting(invocation: Invocation, lines: string[], isFirst: boolean): 
   };
 }
 
-/** Cuts the lines to the height of the screen; the last line says how many are left out. */
 function fitting(lines: readonly string[], { rows = 0 }: Screen): string[] {
   const most = Math.max(3, rows - 1);
   if (lines.length <= most) return [...lines];

@@ -45,7 +45,7 @@ async function stopAll(folder: StateFolder, progress: Progress): Promise<void> {
     await waitUntilGone(process);
     return;
   }
-  // While we hold the lock, nobody can start the cluster.
+  // Hold the lock, so that nobody starts the cluster while its leftover processes are ended.
   const lock = await nodeDisk.lock(folder.path);
   const ended = await endLeftovers(folder, nodeClock());
   if (ended > 0) progress.line(`${ended} processes had lost their supervisor and have been ended`);

@@ -31,7 +31,6 @@ export interface FollowOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Prints new lines until `signal` is aborted. */
 export async function follow(
   folder: StateFolder,
   { pods = selectPods(folder, undefined), signal }: FollowOptions,

@@ -163,7 +163,6 @@ function throwIfPermanent(status: PodStatus, folder: StateFolder): void {
   throw new CommandError(exit, message);
 }
 
-/** Tells the user that the pods that were started keep running after a failure. */
 function stillRunningNote(folder: StateFolder): string {
   return `What could be started runs on, and the rest is tried again: \`${folder.hint('status')}\` shows it, \`${folder.hint('down')}\` stops it`;
 }

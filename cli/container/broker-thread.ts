@@ -1,7 +1,7 @@
 /**
  * The program of a broker's thread in a broker container. It does for the thread what `role.ts` does
- * for a process. Here `process.exit` ends only the thread. So after a bug, none of the broker's code
- * runs, and the broker's next start recovers the store as after a crash.
+ * for a process. Here `process.exit` ends only the thread. So after a bug, no more code of this broker
+ * runs, and the broker recovers its store as after a crash when it starts again.
  */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -119,7 +119,7 @@ function identityOf(config: BrokerConfig): BrokerIdentity {
   return { clusterName, brokerName, brokerId: isMaster ? 0 : config.brokerId };
 }
 
-/** Gives a broker only its share of the machine, because it derives its limits from the machine. */
+/** Reports only a share of the memory and open files, because a broker derives its limits from them. */
 function partOf(machine: Runtime, parts: number): Runtime {
   const { disk } = machine;
   const memoryBytes = Math.floor(disk.memoryBytes / parts);

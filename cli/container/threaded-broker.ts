@@ -91,7 +91,7 @@ class ThreadedBroker implements HostedBroker {
 class BrokerThread {
   readonly readyAtNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
   readonly beats = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  /** Resolves when the thread is gone, with the error that has ended it. */
+  /** Resolves when the thread has ended, with the error that ended it, if any. */
   readonly ended: Promise<Error | undefined>;
   readonly #worker: Worker;
   readonly #waiting = new Map<Report['kind'], PromiseWithResolvers<Report>>();

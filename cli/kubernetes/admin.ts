@@ -69,7 +69,7 @@ function nameServersOf({ metadata, status }: ClusterObject): string {
   return all?.address ?? `${metadata.name}-nameserver:9876`;
 }
 
-/** Inserts the name servers and `more` options after the command, unless the user has named them. */
+/** Inserts `--nameserver` and `more` after the command's name, unless the user gave name servers. */
 export function withNameServers(
   words: readonly string[],
   addresses: string,

@@ -47,7 +47,6 @@ export async function setPaused(kubectl: Kubectl, name: string, isPaused: boolea
   if (!isPaused) await warnWithoutOperator(kubectl, live);
 }
 
-/** Prints a warning to standard error if no operator may be running to carry out the change. */
 async function warnWithoutOperator(
   kubectl: Kubectl,
   { cluster }: Pick<LiveCluster, 'cluster'>,
@@ -125,7 +124,6 @@ function cancelling(kubectl: Kubectl, { cluster }: LiveCluster, { index }: SetSt
   return kubectl.hint(`drain ${cluster.metadata.name} ${set} --cancel`);
 }
 
-/** Reminds the user to update the manifest file, which still has the old number of groups. */
 function reminder({ cluster }: LiveCluster, { index }: SetState, groups: number): string {
   const path = `brokerSets[${cluster.spec.brokerSets[index]?.name}].groups`;
   return `Write ${groups} to ${path} in your manifest too: applying the old one would undo this`;

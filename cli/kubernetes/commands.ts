@@ -11,7 +11,6 @@ export const KUBERNETES_DOC =
 
 const LINES_MAX = 1_000_000;
 
-/** `kubernetes` is the parent command or program. */
 export function addKubernetes(kubernetes: Command): void {
   // Use positional options, so that the options after `admin` are not parsed here.
   withKubectlOptions(kubernetes).enablePositionalOptions();
@@ -22,7 +21,7 @@ export function addKubernetes(kubernetes: Command): void {
   addStorageVersion(kubernetes);
 }
 
-/** Adds the options that select the Kubernetes cluster and namespace. They may precede the command. */
+/** These options may also precede the command's name. */
 function withKubectlOptions(command: Command): Command {
   return command
     .option('-n, --namespace <namespace>', 'of the cluster; without it that of the context')

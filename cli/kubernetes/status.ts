@@ -85,9 +85,7 @@ function section(heading: string, text: string | null): string {
   return `${heading}:\n${text.replaceAll(/^/gm, '  ')}`;
 }
 
-/**
- * Drops the lines that are already in `shown`, because one problem often appears in several sections.
- */
+/** Drops the lines that are already in `shown`, because a problem often fits several sections. */
 function without(text: string | null, shown: string): string {
   const lines = text?.split('\n') ?? [];
   return lines.filter((line) => !shown.includes(line)).join('\n');

@@ -7,13 +7,12 @@ import { Progress } from '../output.ts';
 
 export interface WaitOptions {
   readonly wait?: boolean | undefined;
-  /** The longest time to wait; no limit if absent. */
+  /** The longest time to wait, in milliseconds. The default is no limit. */
   readonly timeout?: number | undefined;
 }
 
 const PERIOD_MS = 2_000;
 
-/** Prints the progress from `poll` whenever it changes. */
 export async function waitUntilDone(
   poll: () => Promise<WorkProgress>,
   { timeout: timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions,

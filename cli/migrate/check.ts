@@ -1,4 +1,4 @@
-/** `gantry migrate check`. The only thing that it writes is the file of `--manifest`. */
+/** `gantry migrate check`. It writes nothing except the file that `--manifest` names. */
 import { writeFileSync } from 'node:fs';
 import { CommandError, DEFAULT_STATE } from '../../command/mod.ts';
 import {

@@ -16,7 +16,7 @@ const CHECKS: readonly (readonly [RegExp, (parts: Parts) => Promise<void>])[] = 
   ],
 ];
 
-/** The check rejects if the server is not healthy. */
+/** Finds the check that matches the command. The check rejects if the server is not healthy. */
 export function findHealthCheck(words: readonly string[]): (() => Promise<void>) | undefined {
   for (const [form, check] of CHECKS) {
     const parts = form.exec(words.join(' '))?.groups;

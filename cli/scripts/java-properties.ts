@@ -26,8 +26,8 @@ export function javaProperties(
 }
 
 /**
- * Throws if `runbroker.sh` or `runserver.sh` sets important properties that are not given. RocketMQ's
- * guide turns on TLS by editing these scripts, and only a shell could work out the values.
+ * Throws if `runbroker.sh` or `runserver.sh` sets important properties that are not in `properties`.
+ * RocketMQ's guide turns on TLS by editing these scripts, and only a shell could work out the values.
  */
 export function requirePropertiesOfScript(
   role: string,

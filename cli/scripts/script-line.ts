@@ -64,7 +64,6 @@ export interface ScriptLine {
   readonly assignments: readonly string[];
 }
 
-/** Throws a `CommandError` that says what is expected. */
 export function readScriptLine(line: readonly string[]): ScriptLine {
   const [path = '', ...words] = commandOf(line);
   if (words.includes('|')) throw noShell(line.join(' '));

@@ -19,7 +19,7 @@ const LAST_EXIT = /\|\| *exit 1$/;
 export function commandOf(line: readonly string[]): readonly string[] {
   let words = line;
   for (let depth = 0; depth < DEPTH_MAX; depth++) words = unwrap(words);
-  // Refuse the redirection instead of dropping it, because the user may want the output in that file.
+  // Refuse to redirect the output of `gantry`. Dropping the redirection would lose the user's file.
   if (basename(words[0] ?? '') === 'gantry' && /[<>] (?!\/dev\/null)/.test(words.join(' '))) {
     throw noShell(words.join(' '));
   }

@@ -65,8 +65,8 @@ export function enterSurroundings(
 }
 
 /**
- * Emulates the sample `broker.conf` of RocketMQ's image by using its broker name, unless a `conf`
- * folder is mounted.
+ * RocketMQ's image has a sample `broker.conf`. If the command names that file and no `conf` folder is
+ * mounted, the broker starts without a file and takes the sample's broker name.
  */
 function orSample(
   file: string | undefined,
@@ -75,7 +75,7 @@ function orSample(
 ): Partial<RoleLine> {
   const home = environment[SCRIPT_HOME];
   if (role !== 'broker' || file === undefined || home === undefined) return { file };
-  // This is not the sample: RocketMQ's image has no such folder, so it stands for an unknown version.
+  // RocketMQ's image has no `rocketmq` folder without a version, so this path is not the sample.
   if (written.startsWith(`${home}/rocketmq/`)) return { file };
   const isSample = /^rocketmq(?:-[\d.]+)?\/conf\/broker\.conf$/.test(relative(home, file));
   const mounted = [dirname(file), `${findRelease(environment)}/conf`];

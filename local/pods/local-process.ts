@@ -32,9 +32,7 @@ export interface LocalProcess {
   }[];
   /** Folders that are created before the pod starts, and kept after it ends. */
   readonly folders: readonly string[];
-  /**
-   * Folders for volumes that live only as long as the pod. They are emptied when a stopped pod starts.
-   */
+  /** Folders for volumes that live only as long as the pod. A restart after a crash keeps them. */
   readonly scratch: readonly string[];
   /** The folder with the pod's data, which is shown to the user. */
   readonly dataFolder: string;

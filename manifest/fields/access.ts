@@ -1,4 +1,4 @@
-/** Fields for access and monitoring: authentication, network policy and monitoring objects. */
+/** Fields for authentication, the network policy and monitoring. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import type { Rule } from '../schema/rule.ts';

@@ -114,7 +114,6 @@ interface WithExternal {
   readonly nameServer?: { readonly external?: unknown };
 }
 
-/** A CEL expression that is true if the optional flag `field` is set. */
 const isSet = (field: string): string => `(has(self.${field}) && self.${field})`;
 
 export const externalRules: readonly Rule<WithExternal>[] = [

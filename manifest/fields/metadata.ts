@@ -55,9 +55,7 @@ export const manifestOf = <const Kind extends string, Spec extends TSchema>(
     spec,
   });
 
-/**
- * Like `manifestOf`, for kinds without rendered objects: any name that Kubernetes allows is valid.
- */
+/** Like `manifestOf`, but allows any Kubernetes name. For kinds from which no objects are rendered. */
 export const entityManifestOf = <const Kind extends string, Spec extends TSchema>(
   kind: Kind,
   spec: Spec,

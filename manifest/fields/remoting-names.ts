@@ -36,10 +36,7 @@ const RESERVED_GROUPS = [
   'CID_RMQ_SYS_TRANS',
 ];
 
-/**
- * Topics that brokers create for themselves or for a consumer group. The pattern is also valid in
- * CEL.
- */
+/** Matches the topics that brokers create for themselves or for a group. Also valid in CEL. */
 export const reservedTopics = `^(rmq_sys_.*|%RETRY%.*|%DLQ%.*|${RESERVED_TOPICS.join('|')})$`;
 export const reservedGroups = `^(CID_RMQ_SYS_.*|${RESERVED_GROUPS.join('|')})$`;
 
@@ -53,7 +50,7 @@ interface NameRules<Field extends string> {
 
 type WithName<Field extends string> = { readonly [Name in Field]?: string | undefined };
 
-/** Rules that the name that clients use is valid on brokers and is not reserved. */
+/** Rules for the name of a topic or group: it must be valid on brokers, and must not be reserved. */
 export function nameRules<Field extends string>({
   field,
   noun,

@@ -1,6 +1,5 @@
 /**
- * `config` holds the keys of a role's file that have no field in the spec. Also the rules for
- * `overrides`.
+ * `config` (the keys of a role's file that have no field in the spec), and the rules for `overrides`.
  */
 import Type from 'typebox';
 import type { Rule } from '../schema/rule.ts';
@@ -42,7 +41,7 @@ interface WithOverrides {
   readonly pod: PodOptions;
 }
 
-/** Forbids overriding selectors and names, which would disconnect the rendered objects. */
+/** Forbids overrides of the containers and of the labels, by which other objects select the pods. */
 export function overrideRules<Spec extends WithOverrides>(): Rule<Spec>[] {
   return [
     {

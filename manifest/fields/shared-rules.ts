@@ -7,7 +7,7 @@ interface WithStorage {
   readonly storage: StorageSpec;
 }
 
-/** `canMigrate`: whether the component's pods copy their data from each other. */
+/** The rules for changes of `storage`. `canMigrate` says whether the pods copy data from each other. */
 export function storageTransitions<Spec extends WithStorage>(
   canMigrate = true,
 ): TransitionRule<Spec>[] {
@@ -50,7 +50,7 @@ export function storageTransitions<Spec extends WithStorage>(
   ];
 }
 
-/** A CEL expression that an optional field has not changed. It costs less than optional types (`?`). */
+/** A CEL test that an optional field is unchanged. Its CEL cost is lower than that of the `?` syntax. */
 export function unchanged(field: string): string {
   return `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`;
 }
@@ -62,7 +62,6 @@ export function unchangedName(field: string): string {
   return `has(${now}) ? (has(${before}) ? ${now} == ${before} : ${now} == ${name}) : (!has(${before}) || ${before} == ${name})`;
 }
 
-/** A CEL expression that the storage size is at least `floor`. */
 function atLeast(floor: string): string {
   return `quantity(self.spec.storage.size).compareTo(quantity(${floor})) >= 0`;
 }

@@ -17,10 +17,7 @@ interface ClientParts {
   readonly leases: { releaseAll(client: Client): void };
 }
 
-/**
- * Node clients get their settings again after these delays. They hang if the settings arrive before all
- * their routes.
- */
+/** When settings are sent again. The Node client hangs if they arrive before all its routes. */
 const REPEAT_SETTINGS_MS = [300, 3000];
 
 export function clientHandlers({

@@ -47,9 +47,7 @@ export class ReceiptHandleRenewal {
   readonly #byClient = new WeakMap<Client, Set<Lease>>();
   /** The leases of clients that have shut down, by broker, while a round of releases is under way. */
   readonly #released = new Map<string, Lease[]>();
-  /**
-   * Keys of the running renewal rounds. Each pair of broker and group has its own, independent round.
-   */
+  /** Keys of the running renewal rounds. Each pair of broker and group has an independent round. */
   readonly #renewing = new Set<string>();
   readonly #onFailure: (error: unknown) => void;
   readonly #timer: Timer;

@@ -1,6 +1,4 @@
-/**
- * Writes SEND_MESSAGE_V2 with a binary header (`protocol/frames/header-binary.ts`) to an output buffer.
- */
+/** Encodes SEND_MESSAGE_V2 in place, with a binary header (`protocol/frames/header-binary.ts`). */
 import {
   ACCESS_KEY,
   brokerRequests,

@@ -84,7 +84,6 @@ async function printResults(
   invocation.note(summary());
 }
 
-/** Adds a summary of the progress so far to an error of the resend. */
 function withSummary(error: unknown, summary: string): unknown {
   if (!(error instanceof admin.AdminError)) return error;
   const message =

@@ -41,7 +41,6 @@ export async function updateGroup(
   invocation.print(settingsText(invocation.form, settings));
 }
 
-/** Deletes nothing if one of the groups does not exist. */
 export async function deleteGroup(
   invocation: Invocation,
   names: string | readonly string[],
@@ -67,7 +66,6 @@ export async function deleteGroup(
   });
 }
 
-/** Shows the attributes column only if a group has attributes, because most groups have none. */
 export function settingsText(form: OutputForm, settings: readonly admin.GroupSettings[]): string {
   if (!settings.some(({ attributes }) => attributes)) return rowsText(form, settings, columns);
   const ATTRIBUTES = ({ attributes }: admin.GroupSettings) => showAttributes(attributes);

@@ -12,7 +12,6 @@ export interface ResetOptions extends Omit<admin.OffsetReset, 'group' | 'to'> {
   /** Either `to` or `offset` is set. */
   readonly to?: StartFrom | undefined;
   readonly offset?: number | undefined;
-  /** Only prints the preview. */
   readonly dryRun?: boolean | undefined;
 }
 

@@ -32,7 +32,6 @@ export async function showRetries(
   );
 }
 
-/** Formats a duration, such as `4 h 46 min`. */
 export function showDuration(ms: number): string {
   const minutes = Math.round(ms / 60_000);
   if (minutes < 1) return `${Math.round(ms / 1000)} s`;

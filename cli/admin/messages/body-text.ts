@@ -14,7 +14,6 @@ export function bodyText(body: Buffer): string {
   return isText(body) ? textOf(body.toString()) : bytesOf(body);
 }
 
-/** A body counts as text if it is UTF-8 with no control characters except line breaks and tabs. */
 function isText(body: Buffer): boolean {
   return isUtf8(body) && !body.some((byte) => byte < 0x20 && !LAYOUT.has(byte));
 }

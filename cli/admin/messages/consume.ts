@@ -34,7 +34,6 @@ export async function consume(
   throw new CommandError('NotReady', `${received}, then none for ${timeoutMs / 1000} s`);
 }
 
-/** Says what the command does and when it ends. */
 function introduction({
   topic,
   group,

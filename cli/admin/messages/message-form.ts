@@ -82,7 +82,6 @@ function showBody(form: MessageForm): string {
   return `${text.slice(0, BODY_LENGTH_MAX)}… (${text.length} characters; -o json shows all)`;
 }
 
-/** The body on one line: each line break, with the white space around it, becomes one space. */
 export function bodyLine({ body, bodyBase64 = '' }: MessageForm): string {
   return body === undefined ? `base64 ${bodyBase64}` : showText(body.replace(/\s*\n\s*/g, ' '));
 }

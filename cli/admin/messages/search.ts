@@ -89,7 +89,6 @@ async function printAllPages(
   return printed;
 }
 
-/** Prints the messages, or saves the body of the first one. */
 export async function showOrSave(
   invocation: Invocation,
   found: readonly [ReceivedMessage, ...ReceivedMessage[]],
@@ -100,7 +99,6 @@ export async function showOrSave(
   else await saveBody(invocation, found[0], save);
 }
 
-/** Prints all fields of each message, with its body below. */
 function printMessages(invocation: Invocation, found: readonly ReceivedMessage[]): void {
   if (invocation.form === 'json') {
     invocation.print(jsonText(found.map(messageForm)));
@@ -114,9 +112,7 @@ function printMessages(invocation: Invocation, found: readonly ReceivedMessage[]
   invocation.print(texts.join('\n\n'));
 }
 
-/**
- * Writes the body to a pipe. That is the only way out of the pod in which `kubectl gantry` runs this.
- */
+/** Writes the body to a pipe. `kubectl gantry` needs this, because a file would stay in the pod. */
 function writeBody({ body }: ReceivedMessage): void {
   if (process.stdout.isTTY) {
     throw new CommandError('Usage', 'Standard output is this terminal: say > FILE, or --save FILE');
@@ -124,7 +120,6 @@ function writeBody({ body }: ReceivedMessage): void {
   process.stdout.write(body);
 }
 
-/** Never overwrites a file. */
 async function saveBody(
   invocation: Invocation,
   { body }: ReceivedMessage,

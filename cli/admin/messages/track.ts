@@ -25,7 +25,7 @@ export async function trackMessage(
   if (tracks.length === 0) invocation.note('No group has consumed anything of its topic yet');
   invocation.print(rowsText(invocation.form, tracks.map(trackRow), columns));
   if (tracks.every(({ delivery }) => delivery.state !== 'consumed')) return;
-  // Name the brokers that were asked. A group that is down is not in the routes, and was not asked.
+  // Name the brokers that were asked, because a broker group that is down was not asked.
   const names = masters.map(({ brokerName }) => brokerName).join(', ');
   invocation.note(
     `"consumed": the offset is beyond it, and no failure is stored on ${names}. A broker that is down may have one`,

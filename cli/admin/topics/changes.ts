@@ -54,7 +54,6 @@ export async function updateTopic(
   invocation.print(rowsText(invocation.form, settings, columns));
 }
 
-/** Deletes nothing if one of the topics does not exist. */
 export async function deleteTopic(
   invocation: Invocation,
   names: string | readonly string[],

@@ -6,7 +6,6 @@ import type { Invocation } from '../invocation.ts';
 import { rowsText, showAttributes, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
 
-/** Prints the topics that users created, or every topic if `all` is set. */
 export async function listTopics(
   invocation: Invocation,
   { all }: { readonly all?: boolean | undefined },

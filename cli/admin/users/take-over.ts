@@ -37,7 +37,7 @@ export async function exportUsers(
     invocation.wait(`Asking ${broker}`);
     return admin.readUsers(it, broker).catch((cause: unknown) => {
       if (!(cause instanceof NetworkError)) throw cause;
-      // Drop the usual advice, because it is about name servers, which this command does not use.
+      // Drop the `cause`. It would add advice about name servers, which this command does not use.
       throw new CommandError('Unreachable', cause.message);
     });
   });

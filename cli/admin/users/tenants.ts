@@ -131,7 +131,7 @@ async function grantedActions(invocation: Invocation, options: GrantOptions): Pr
   return [...new Set(grants.flatMap(({ actions }) => actions))];
 }
 
-/** Returns the broker groups that have the change. */
+/** Saves the tenant, and returns the names of the broker groups that have saved it. */
 async function put(invocation: Invocation, options: TenantOptions): Promise<string> {
   const { limit = {}, prefix: prefixes, tenant, weight } = options;
   const change = { limits: new Map(Object.entries(limit)), prefixes, weight };

@@ -55,7 +55,6 @@ export function program(): Command {
   return gantry;
 }
 
-/** The program that `kubectl gantry` runs. It has only the commands of `gantry kubernetes`. */
 export function kubectlPlugin(): Command {
   const plugin = new Command(PLUGIN)
     .description('Look after messaging clusters on Kubernetes.')

@@ -53,9 +53,7 @@ export interface RoleDefinition<T extends Options> {
 }
 
 export interface RoleArguments extends RoleSources {
-  /**
-   * Whether to use a free management port if the default is taken. RocketMQ's files name no such port.
-   */
+  /** Whether to use a free management port if the default is taken. RocketMQ's files set none. */
   readonly mayMoveManagement?: boolean;
   /** Notes about the command line, for the log. */
   readonly notes?: readonly Note[];

@@ -128,9 +128,7 @@ function inlineMore(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=2500');
 }
 
-/**
- * Makes V8 collect garbage earlier. Otherwise the dashboard's heap holds up to four cluster snapshots.
- */
+/** Makes V8 collect garbage earlier. Otherwise the heap could hold four snapshots of a cluster. */
 function collectEarlier(): void {
   process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=40');
 }

@@ -39,7 +39,6 @@ interface Row {
 
 export class Service {
   readonly methods = new Map<string, Method>();
-  /** Calls whose handlers have not finished. */
   openCalls = 0;
   readonly #clock: Clock;
   readonly #internalErrors: InternalErrors;

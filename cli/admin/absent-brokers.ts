@@ -7,7 +7,7 @@ import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 export interface TargetCluster {
   /** The name servers, host:port. */
   readonly addresses: readonly string[];
-  /** Where local clusters keep their state. */
+  /** The state folder of local clusters. */
   readonly state: string;
 }
 

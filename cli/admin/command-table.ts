@@ -61,9 +61,7 @@ export function command<A extends Rows, O extends Rows>(row: {
   readonly doc: string;
   readonly arguments?: A & Readonly<Record<string, ArgumentRow<unknown>>>;
   readonly options?: O & Readonly<Record<string, OptionRow<unknown>>>;
-  /** Adds `--yes`, which skips the confirmation. */
   readonly asks?: true;
-  /** Adds `--watch`, which repeats the command every few seconds. */
   readonly isWatched?: true;
   readonly run: (
     invocation: Invocation,

@@ -2,7 +2,6 @@
 import { createInterface } from 'node:readline/promises';
 import { CommandError } from '../../command/mod.ts';
 
-/** Throws unless the user types yes. */
 export async function requireConsent(what: string): Promise<void> {
   if (!process.stdin.isTTY) {
     throw new CommandError('Usage', `Nobody can be asked whether to ${what}: say --yes`);

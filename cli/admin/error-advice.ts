@@ -16,7 +16,6 @@ const EXITS: Partial<Record<FailureName, ExitName>> = {
   ServiceNotAvailable: 'Unreachable',
 };
 
-/** What is known about a topic that is missing. */
 interface MissingTopic {
   /** A sentence that says which brokers are not running. */
   readonly absence?: string | undefined;

@@ -9,9 +9,7 @@ export interface Invocation {
   readonly form: OutputForm;
   /** The name by which `gantry` was started. Messages use it when they suggest a command. */
   readonly gantry: string;
-  /** Prints results to standard output. */
   print(text: string): void;
-  /** Prints remarks for the user to standard error. */
   note(text: string): void;
   /** Shows what the command is waiting for, as long as nothing else is printed. */
   wait(text: string): void;

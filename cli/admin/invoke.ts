@@ -18,9 +18,7 @@ import { PERIOD_MS, type Screen, watch } from './watching.ts';
 
 export interface ConnectionOptions extends NameServerOptions {
   readonly output: OutputForm;
-  /** PEM file with the certificate authorities to trust. */
   readonly tls?: string;
-  /** PEM files of a client certificate. */
   readonly certificate?: string;
   readonly certificateKey?: string;
   /** A server's configuration file. The command uses its TLS settings and administrator credentials. */

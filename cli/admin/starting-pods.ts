@@ -14,9 +14,7 @@ const POLL_MS = 50;
 export interface WaitOptions {
   readonly clock: Clock;
   readonly wait: (text: string) => void;
-  /**
-   * Lists the pods that are starting. By default, asks the local clusters with the target's addresses.
-   */
+  /** Lists the pods that are starting. By default, asks the supervisors of the target cluster. */
   readonly starting?: () => Promise<readonly string[]>;
 }
 

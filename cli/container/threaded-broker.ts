@@ -137,7 +137,7 @@ class BrokerThread {
     void this.#worker.terminate();
   }
 
-  /** Waits for the next report of this kind. Rejects if the thread has ended. */
+  /** Waits for the next report of this kind. Rejects if the thread ends first. */
   next<Kind extends Report['kind']>(kind: Kind): Promise<Extract<Report, { kind: Kind }>> {
     if (this.#hasEnded) return Promise.reject(this.#whyEnded());
     const report = Promise.withResolvers<Report>();

@@ -49,7 +49,6 @@ function waiting(command: Command): Command {
     .option('--timeout <seconds>', 'the longest time for --wait', secondsMs);
 }
 
-/** The user's `kubectl`, with the options of the command and the options that precede it. */
 async function kubectlFor(command: Command): Promise<Kubectl> {
   const options: KubectlOptions = { ...command.parent?.opts(), ...command.opts() };
   return (await import('../../kubectl/mod.ts')).findKubectl(options);

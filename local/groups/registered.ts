@@ -13,7 +13,7 @@ export interface Awaited {
   readonly wait?: (ms: number) => Promise<unknown>;
 }
 
-/** Returns the brokers that did not register in time. */
+/** Waits for the brokers to register, and returns those that did not do so in time. */
 export async function unregistered({ brokers, known, wait = pause }: Awaited): Promise<string[]> {
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const there = await known();

@@ -41,7 +41,6 @@ import { notesOnSites, siteFolders, withOtherSite } from './sites.ts';
 export interface Wanted {
   readonly file: string;
   readonly text: string;
-  /** Folder with the state of all clusters. */
   readonly root: string;
   readonly name?: string | undefined;
   /** Where the first name server listens; by default, where it listened before. */

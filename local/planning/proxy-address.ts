@@ -11,7 +11,7 @@ import type { Networks } from '../pods/networks.ts';
 import type { Pod } from '../pods/pods.ts';
 
 interface Choice {
-  /** From `--proxy`. */
+  /** The address from `--proxy`. */
   readonly given: Address | undefined;
   readonly nameServer: Address;
   readonly before: Networks;

@@ -36,7 +36,6 @@ export class Supervisor {
     this.#saveRunning();
   }
 
-  /** Calls `watcher` at every change of a pod, until the returned function is called. */
   watch(watcher: Watcher): () => void {
     this.#watchers.add(watcher);
     return () => this.#watchers.delete(watcher);

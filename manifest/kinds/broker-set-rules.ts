@@ -80,7 +80,6 @@ export function celIsDledger(spec: string): string {
   return `(has(${spec}.election) && ${spec}.election == 'DLedger')`;
 }
 
-/** A rule that applies only to DLedger groups. */
 function dledgerRule(
   field: string,
   { cel, holds }: { cel: string; holds: (spec: BrokerSetSpec) => boolean },
@@ -243,7 +242,6 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
   restoreTransition<BrokerSetSpec>(),
 ];
 
-/** Changes that the operator can make, but `gantry up` refuses. */
 export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[] = [
   {
     path: 'spec.controllers',

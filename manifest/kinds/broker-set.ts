@@ -172,7 +172,6 @@ export function activeGroups({
   return indexes;
 }
 
-/** The cluster name that clients use. */
 export function clusterName({ metadata, spec }: Named<BrokerSetSpec>): string {
   return spec.clusterName ?? metadata.name;
 }

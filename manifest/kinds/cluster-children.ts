@@ -79,7 +79,7 @@ function proxyOf(cluster: RocketMQCluster): Child[] {
   return [child(cluster, 'Proxy', { name, path: 'spec.proxy', given, extra })];
 }
 
-/** Whether the set needs controllers now. A group of one broker needs them only to grow later. */
+/** A group of one broker does not need controllers. It needs them only to get replicas later. */
 export function needsControllers(
   set: Partial<Pick<BrokerSetSpec, 'election' | 'replicas'>>,
 ): boolean {
@@ -90,7 +90,6 @@ interface Placed {
   readonly name: string;
   readonly path: string;
   readonly given: Readonly<Record<string, unknown>>;
-  /** Fields that are added to the component's spec. */
   readonly extra: Readonly<Record<string, unknown>>;
 }
 
@@ -135,11 +134,10 @@ function child(
   };
 }
 
-/** Labels of tools such as Helm. They are not inherited, or the tool would claim the component. */
+/** Labels of tools such as Helm. Components do not inherit them, or the tool would manage them too. */
 const OF_TOOLS =
   /^(?:app\.kubernetes\.io\/(?:managed-by|instance|version)|helm\.sh\/.*|argocd\.argoproj\.io\/.*|[a-z]+\.toolkit\.fluxcd\.io\/.*)$/;
 
-/** The labels of a cluster's components: the inherited labels, plus one with the cluster's name. */
 export function labelsOfChildren({
   name,
   labels: given,

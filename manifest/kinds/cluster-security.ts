@@ -28,7 +28,6 @@ export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'name
   };
 }
 
-/** The names of all issuers whose tokens the cluster accepts. */
 export function issuerNames({ spec: { auth } }: RocketMQCluster): string[] {
   const names = auth?.issuers?.flatMap(({ name }) => name ?? []) ?? [];
   return auth?.serviceAccounts?.enabled === true ? [KUBERNETES_ISSUER, ...names] : names;
@@ -39,7 +38,6 @@ export function serviceAccountAudience({ metadata, spec }: RocketMQCluster): str
   return spec.auth?.serviceAccounts?.audience ?? `${metadata.name}.${metadata.namespace}.gantry`;
 }
 
-/** The fields of a component that follow from `tls` and `auth`. */
 export function securityFields(
   cluster: RocketMQCluster,
   kind: Role,

@@ -15,7 +15,7 @@ interface ClusterSpec {
   readonly auth?: Template<BrokerSetSpec['auth']>;
 }
 
-/** Returns nothing until the cluster has `tls` and `auth`, because brokers would refuse site options. */
+/** Returns no fields until the cluster has `tls` and `auth`: brokers would refuse the site options. */
 export function siteFields(spec: ClusterSpec): { readonly site?: SetSiteSpec } {
   if (spec.site === undefined || !hasTls(spec) || !hasAuth(spec)) return {};
   const { primary, generation: _generation, secretName: _secretName, ...link } = spec.site;

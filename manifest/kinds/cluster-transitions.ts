@@ -40,7 +40,7 @@ interface Change {
 interface CelChange {
   readonly now: CelBlock;
   readonly before: CelBlock;
-  /** A CEL expression that `entry` of `status.components` is this component. */
+  /** A CEL test that `entry` of `status.components` is this component. */
   readonly isEntry: string;
 }
 
@@ -50,13 +50,10 @@ interface CelBlock {
   readonly value: (field: string, fallback: string) => string;
 }
 
-/** A rule about one component. */
 interface ComponentRule {
   readonly field: string;
   readonly cel: (change: CelChange) => string;
-  /**
-   * An exception to the rule that does not read `before`. It is separate to avoid costly nested loops.
-   */
+  /** An exception to the rule. It must not read `before`, so that CEL needs no costly nested loop. */
   readonly unless?: (change: CelChange) => string;
   readonly holds: (change: Change) => boolean;
   readonly message: string;
@@ -136,7 +133,7 @@ function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
 
 function storageClassRule(canMigrate: boolean): ComponentRule {
   const field = 'storage.storageClassName';
-  // Use a space for "no class". The empty name is a valid value, but no class name has a space.
+  // A space stands for "no class". The empty name cannot, because it is a valid value.
   const classOf = (block: CelBlock): string => block.value(field, "' '");
   const migrates = ({ now }: CelChange): string =>
     `${now.value('storage.migrate', 'false')} && ${now.has(field)}`;
@@ -224,12 +221,11 @@ function anyOf(...conditions: readonly (string | undefined)[]): string {
   return conditions.filter((one) => one !== undefined).join(' || ');
 }
 
-/** A CEL expression that `condition` is true for some `entry` of `status.components`. */
 function someEntry(condition: string): string {
   return `has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, ${condition})`;
 }
 
-/** A CEL expression that `text` names the BrokerSet of `set`. Concatenation would cost too much. */
+/** A CEL test that `text` is `<cluster>-<set>`. Concatenating the names would cost too much in CEL. */
 function isSetName(text: string): string {
   const length = 'size(self.metadata.name)';
   return `(size(${text}) == ${length} + 1 + size(set.name) && ${text}.endsWith('-' + set.name) && ${text}.substring(0, ${length}) == self.metadata.name)`;

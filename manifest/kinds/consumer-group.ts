@@ -155,7 +155,6 @@ export const consumerGroupManifest = entityManifestOf('ConsumerGroup', consumerG
 
 export type ConsumerGroup = Static<typeof consumerGroupManifest>;
 
-/** The group name that clients use. */
 export function consumerGroupName({ metadata, spec }: Named<ConsumerGroupSpec>): string {
   return spec.groupName ?? metadata.name;
 }

@@ -82,7 +82,6 @@ export const reservedControllerKeys: ReservedKeys = {
   enableElectUncleanMaster: 'use `uncleanElection` of the BrokerSet',
 };
 
-/** The timeouts in milliseconds. The profile `Fast` halves them. */
 export function timeoutsOf({ electionTimeout, heartbeatTimeout, profile }: ControllerSpec) {
   const scaled = (text: string): number =>
     Math.ceil(parseDurationMs(text) / (profile === 'Fast' ? 2 : 1));
@@ -110,7 +109,6 @@ export const controllerRules: readonly Rule<ControllerSpec>[] = [
 export const controllerTransitions: readonly TransitionRule<ControllerSpec>[] =
   storageTransitions<ControllerSpec>();
 
-/** Changes that the operator can make, but `gantry up` refuses. */
 export const controllerLocalTransitions: readonly LocalTransition<ControllerSpec>[] = [
   {
     path: 'spec.replicas',

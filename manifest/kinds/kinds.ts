@@ -203,10 +203,7 @@ export type KindName = keyof typeof kinds;
 /** The kinds that run as processes. */
 export type ComponentManifest = NameServer | Controller | BrokerSet | Proxy;
 
-/**
- * Returns the rules that forbid the change from `before` to `now` under `gantry up`. Both manifests
- * must have their defaults and the same name.
- */
+/** Returns the rules that forbid the change under `gantry up`. Both manifests must have defaults. */
 export function forbiddenChanges(
   now: ComponentManifest,
   before: ComponentManifest,

@@ -56,7 +56,6 @@ const remotingRoute = block(routeFields(), {
   description: 'A TCPRoute of the Gateway API. Left out, there is none.',
 });
 
-/** Fields without references to other components. */
 const ownFields = {
   ...imageFields,
   replicas: integer(0, 1000, { default: 2, description: 'Number of proxies.' }),
@@ -122,7 +121,6 @@ export const proxyManifest = manifestOf('Proxy', proxySpec);
 
 export type Proxy = Static<typeof proxyManifest>;
 
-/** The listeners that have a Service. */
 export function servedListeners({ listeners }: ProxySpec): readonly Listener[] {
   return listeners.remoting.enabled ? LISTENERS : ['grpc'];
 }

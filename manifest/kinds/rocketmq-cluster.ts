@@ -196,7 +196,7 @@ function serversOf({ nameServer, controller, brokerSets }: ClusterSpec) {
   return [nameServer, controller, ...brokerSets];
 }
 
-/** A CEL expression that no name server, controller or broker set overrides `field`. */
+/** A CEL test that no name server, controller or broker set has its own `field`. */
 function noServerSets(field: string): string {
   const each = ['nameServer', 'controller'].map(
     (one) => `(!has(self.${one}) || !has(self.${one}.${field}))`,

@@ -88,7 +88,6 @@ export const topicManifest = entityManifestOf('Topic', topicSpec);
 
 export type Topic = Static<typeof topicManifest>;
 
-/** The topic name that clients use. */
 export function topicName({ metadata, spec }: Named<TopicSpec>): string {
   return spec.topicName ?? metadata.name;
 }
@@ -177,7 +176,7 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     stated: 'it cannot change',
   },
   {
-    // A manifest that uses only the attribute is not checked here. The brokers report any refusal.
+    // A change of only the attribute `cleanup.policy` is not checked here, but by the brokers.
     path: 'spec.compacted',
     cel: `(!has(self.compacted) && !has(oldSelf.compacted)) || ${isCompactedInCel('self')} == ${isCompactedInCel('oldSelf')}`,
     holds: ({ spec: now }, { spec: before }) =>

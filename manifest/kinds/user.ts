@@ -97,7 +97,6 @@ export const userManifest = entityManifestOf('User', userSpec);
 
 export type User = Static<typeof userManifest>;
 
-/** The user name that clients use. */
 export function userName({ metadata, spec }: Named<UserSpec>): string {
   return spec.userName ?? metadata.name;
 }

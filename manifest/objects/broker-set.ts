@@ -64,11 +64,9 @@ const DLEDGER_POD = {
 export interface BrokerContext {
   /** The operator's version. It is used if the spec names no version. */
   readonly version: string;
-  /** host:port of every name server in `spec.nameServers`. */
   readonly nameServers: readonly string[];
-  /** host:port of every controller in `spec.controllers`. */
   readonly controllers: readonly string[];
-  /** How long the controllers should wait for a heartbeat. */
+  /** How long the controllers wait for a broker's heartbeat. */
   readonly heartbeatMs?: number | undefined;
 }
 
@@ -81,13 +79,13 @@ export interface GroupShape {
   readonly replicas?: number | undefined;
   /** Whether a pod that the group needs may be evicted now, for example when a node is drained. */
   readonly isEvictable?: boolean;
-  /** The number of brokers that the group should have while it runs; by default the spec's number. */
+  /** The size of the group when it is not suspended; by default the number in the spec. */
   readonly copies?: number;
   /** Pods that are known not to be in sync. */
   readonly latePods?: readonly string[];
   /** The pod of the group's master, if a master is known to serve. */
   readonly masterPod?: string | undefined;
-  /** The templates of an existing StatefulSet, which cannot be changed. */
+  /** The claim templates of the existing StatefulSet, because Kubernetes cannot change them. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
   /** Retention of claims, if it differs from the spec. */
   readonly retention?: BrokerSet['spec']['storage']['retention'] | undefined;
@@ -95,7 +93,6 @@ export interface GroupShape {
 
 export interface GroupContext {
   readonly version: string;
-  /** Says which keys take effect only after a restart. */
   readonly keys: Pick<KeyTable, 'isLive'>;
 }
 
@@ -184,14 +181,13 @@ function groupBudget(role: Role, spec: BrokerSetSpec, shape: GroupShape): PodDis
   if (spec.replicas === 1) return budget;
   const matchLabels = { ...selectorOf(role.owner), [labels.inSync.name]: 'true' };
   const minAvailable = isEvictable ? keptInSync(spec) : spec.replicas;
-  // Also exclude late pods by name. Kubernetes recounts when the budget changes, but not when a pod
-  // loses a label.
+  // Exclude late pods by name too. Kubernetes recounts when the budget changes, not when labels do.
   const matchExpressions = [{ key: POD_NAME_LABEL, operator: 'NotIn', values: latePods }];
   const selector = { matchLabels, ...(latePods.length > 0 && { matchExpressions }) };
   return { ...budget, spec: { minAvailable, selector } };
 }
 
-/** Selects `onlyPod` if given, or else all brokers, which forward connections to the master. */
+/** Selects `onlyPod` if given. Otherwise selects all brokers, because they forward to the master. */
 function masterService({ owner }: Role, group: string, onlyPod: string | undefined): Service {
   return {
     apiVersion: 'v1',

@@ -67,7 +67,6 @@ export function controllerObjects(
   ];
 }
 
-/** The address of each controller. Controllers call each other, and brokers ask all of them. */
 export function controllerAddresses(controller: Controller): string[] {
   const { metadata, spec } = controller;
   const name = controllerName(controller);
@@ -75,7 +74,6 @@ export function controllerAddresses(controller: Controller): string[] {
   return podAddresses(metadata, { name, serviceName: name, replicas, port: CONTROLLER_PORT });
 }
 
-/** The name of the StatefulSet. Each pod has this name plus its ordinal. */
 export function controllerName({ metadata }: Controller): string {
   return `${metadata.name}-controller`;
 }

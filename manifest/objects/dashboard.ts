@@ -25,7 +25,7 @@ import { clientService, configMap, deployment, metadataOf, serviceAccount } from
 export const DASHBOARD_PORT = 8082;
 
 export interface Dashboard {
-  /** The cluster with `tls` and `auth` as its servers have them now. */
+  /** The cluster, with the `tls` and `auth` that its servers currently use. */
   readonly cluster: RocketMQCluster;
   readonly spec: DashboardSpec;
   /** The operator's version. It is used if the spec names no version. */
@@ -36,16 +36,14 @@ export interface Dashboard {
   readonly hashingVersion?: string;
 }
 
-/** Maps the name that clients use to the `namespace/name` of the object. */
+/** Maps the name of each topic, group and user to the `namespace/name` of its Kubernetes object. */
 export type ManagedTables = Readonly<
   Record<'topics' | 'groups' | 'users', Readonly<Record<string, string>>>
 >;
 
 export const NOTHING_MANAGED: ManagedTables = { topics: {}, groups: {}, users: {} };
 
-/**
- * The names of the objects. The ConfigMaps have a suffix, because Grafana's is `<cluster>-dashboard`.
- */
+/** The ConfigMaps have a suffix, because the one for Grafana is named `<cluster>-dashboard`. */
 export function dashboardNames({ name }: Pick<Metadata, 'name'>) {
   return {
     /** The name of the Deployment, the Service, the Ingress and the ServiceAccount. */
@@ -120,7 +118,6 @@ export function managedMap(dashboard: Dashboard, tables: ManagedTables): ConfigM
   };
 }
 
-/** Returns undefined if the spec asks for no Ingress. */
 export function dashboardIngress(
   dashboard: Dashboard,
 ): (KubernetesObject & { readonly spec: object }) | undefined {
@@ -160,7 +157,7 @@ function imageOf(dashboard: Dashboard) {
   };
 }
 
-/** The pod gets only the hash, unless its image might mistake the hash for the password. */
+/** Mounts only the password's hash, unless the image might mistake the hash for the password. */
 function loginItemsOf(dashboard: Dashboard): object {
   const { cluster, spec, hashingVersion } = dashboard;
   const isKnown =

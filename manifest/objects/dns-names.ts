@@ -3,10 +3,10 @@ import { securityNames } from '../kinds/cluster-security.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import { masterServiceName } from '../role-files/broker-conf.ts';
 
-/** The certificate also names this many future groups, so that their pods can start with it. */
+/** The certificate also names at least this many future groups, so that their pods can use it. */
 const EXTRA_GROUPS = 8;
 
-/** `groupCounts` holds the number of indexes in use, by group prefix. */
+/** `groupCounts` holds the number of group indexes in use, by group prefix. */
 export function dnsNamesOf(
   { metadata, spec }: RocketMQCluster,
   groupCounts: ReadonlyMap<string, number>,
@@ -32,7 +32,7 @@ export function dnsNamesOf(
   return [...new Set(all)];
 }
 
-/** The server names of both sites. A server expects its own site's name even from the other site. */
+/** The TLS server names of both sites. A server expects its own site's name even from the other site. */
 export function serverNamesOf({
   metadata,
   spec,

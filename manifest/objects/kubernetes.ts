@@ -110,7 +110,6 @@ export interface Service extends KubernetesObject<'Service'> {
   readonly spec: {
     readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly clusterIP?: 'None';
-    /** Uses both IPv4 and IPv6 if the Kubernetes cluster has both, or else the available family. */
     readonly ipFamilyPolicy?: 'PreferDualStack';
     readonly externalTrafficPolicy?: 'Cluster' | 'Local';
     readonly loadBalancerSourceRanges?: readonly string[];
@@ -144,7 +143,6 @@ export interface PodDisruptionBudget extends KubernetesObject<'PodDisruptionBudg
   };
 }
 
-/** Every kind of object that components consist of. */
 export type Rendered =
   | StatefulSet
   | Deployment

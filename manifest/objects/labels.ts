@@ -19,7 +19,6 @@ export interface Owner {
   readonly component: Component;
   readonly metadata: Metadata;
   readonly version: string;
-  /** The broker group, if the object belongs to one. */
   readonly group?: string;
   /** The cluster name that clients use. Set only for the data of brokers. */
   readonly clusterName?: string;

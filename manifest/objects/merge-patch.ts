@@ -1,7 +1,4 @@
-/**
- * Applies a JSON merge patch (RFC 7386): objects are merged, null removes a field, everything else
- * replaces.
- */
+/** JSON merge patch (RFC 7386): objects are merged, null removes a field, other values replace. */
 export function mergePatch<T>(target: T, patch: unknown): T {
   if (!isBlock(patch)) return patch as T;
   const merged: Record<string, unknown> = isBlock(target) ? { ...target } : {};

@@ -66,7 +66,6 @@ export function nameServerObjects(
   ];
 }
 
-/** The address of each name server. Brokers and clients use all of them. */
 export function nameServerAddresses(nameServer: NameServer): string[] {
   const { metadata, spec } = nameServer;
   return podAddresses(metadata, {

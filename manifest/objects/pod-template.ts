@@ -53,14 +53,13 @@ export interface PodRole {
   readonly env: readonly EnvironmentVariable[];
   readonly serviceAccount: string;
   readonly spreading: Spreading;
-  /** The ports besides the remoting port and the management port. */
+  /** The ports besides `listenPort` and the management port. */
   readonly morePorts?: Container['ports'];
   readonly lifecycle?: Container['lifecycle'];
   /** Default resource requests that differ from the defaults of the component. */
   readonly requests?: Requests;
 }
 
-/** A role that keeps data. */
 export interface Role extends PodRole {
   readonly spec: PodOwnerSpec & { readonly storage: StorageSpec };
 }
@@ -189,7 +188,7 @@ const REQUESTS: Readonly<Record<Component, Requests>> = {
   dashboard: { cpu: '50m' },
 };
 
-/** Adds default requests, except for resources with a limit: Kubernetes uses that as the request. */
+/** Adds default requests, except for a resource with a limit: Kubernetes then requests the limit. */
 function withRequests(resources: PodOptions['resources'], defaults: Requests) {
   const { limits, requests } = resources as Readonly<Record<string, object | undefined>>;
   const given = { ...limits, ...requests };
@@ -216,8 +215,9 @@ function volumesOf({ spec, file }: PodRole): PodSpec['volumes'] {
 }
 
 /**
- * The claim templates of the pods; empty for ephemeral storage. Each claim names the owner of its data
- * from the start, because a claim outlives its component and a new component may find it.
+ * The claim templates of the pods; empty for ephemeral storage. Each claim is created with an
+ * annotation that names the owner of its data, because a claim outlives its component, and a new
+ * component may find it.
  */
 export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplate[] {
   if (storage.ephemeral !== undefined) return [];
@@ -238,7 +238,6 @@ export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplat
   ];
 }
 
-/** Returns only the fields that are neither undefined nor empty. */
 function withoutEmpty(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const entries = Object.entries(fields).filter(([, value]) => {
     if (Array.isArray(value)) return value.length > 0;

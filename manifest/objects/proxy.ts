@@ -57,7 +57,7 @@ export function proxyObjects(proxy: Proxy, version: string, properties: Properti
 
 export function proxyOwner(proxy: Proxy, version: string): Owner {
   const { metadata, spec } = proxy;
-  // With this label, the PodMonitor of the cluster also selects proxies that it does not own.
+  // This label makes the cluster's PodMonitor also select proxies that the cluster does not own.
   const labels = { [CLUSTER_LABEL]: proxyClusterName(proxy) };
   return {
     component: 'proxy',
@@ -66,7 +66,6 @@ export function proxyOwner(proxy: Proxy, version: string): Owner {
   };
 }
 
-/** The name of the proxy's Deployment and ConfigMap. */
 export function proxyName({ metadata }: Proxy): string {
   return `${metadata.name}-proxy`;
 }

@@ -26,9 +26,9 @@ interface Selectors {
 }
 
 /**
- * Adds an anti-affinity to each spread constraint, because the scheduler adds up scores, and a node
- * with more free memory could outweigh the constraint alone. The set's other groups have a low weight,
- * so they only break ties between nodes.
+ * Adds an anti-affinity to each spread constraint. The scheduler adds up scores, so a node's free
+ * memory could outweigh the constraint alone. The anti-affinity to the set's other groups has a low
+ * weight, so it only breaks ties between nodes.
  */
 export function spreadingOf({ zone, host }: SpreadSpec, { group, set }: Selectors): Spreading {
   const wanted = [
@@ -57,7 +57,6 @@ function term(topologyKey: string, matchLabels: Labels): Term {
   return { topologyKey, labelSelector: { matchLabels } };
 }
 
-/** The user's `affinity`, with our terms appended to the user's terms. */
 export function withAntiAffinity(affinity: Term = {}, { preferred, required }: Spreading): Term {
   const given = (affinity['podAntiAffinity'] ?? {}) as Term;
   const lists = Object.entries({

@@ -21,7 +21,7 @@ import { claimTemplates, type PodRole, podTemplate, type Role } from './pod-temp
 export interface ServerShape {
   /** The content of the configuration file; by default from the spec. */
   readonly properties?: Properties;
-  /** The templates of an existing StatefulSet, which cannot be changed. */
+  /** The claim templates of the existing StatefulSet, because Kubernetes cannot change them. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
   /** Says which keys take effect only after a restart; by default all keys. */
   readonly keys?: Pick<KeyTable, 'isLive'>;
@@ -67,7 +67,6 @@ export function headlessService({ owner, listenPort }: Role, name: string): Serv
   };
 }
 
-/** A Service that leads clients to any ready pod. */
 export function clientService(
   owner: Owner,
   name: string,
@@ -80,8 +79,7 @@ export function clientService(
     metadata: { ...metadataOf(owner, name), annotations },
     spec: {
       type,
-      // Only for ClusterIP, because cloud providers may replace a load balancer if its IP families
-      // change.
+      // Only for ClusterIP: cloud providers may replace a load balancer whose IP families change.
       ...(type === 'ClusterIP' && { ipFamilyPolicy: 'PreferDualStack' }),
       selector: selectorOf(owner),
       ports: [port],
@@ -121,7 +119,7 @@ export interface SetShape {
   /** Name of the headless Service. */
   readonly serviceName: string;
   readonly replicas: number;
-  /** The templates of an existing StatefulSet, which cannot be changed. */
+  /** The claim templates of the existing StatefulSet, because Kubernetes cannot change them. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
   /** Retention of claims, if it differs from the spec. */
   readonly retention?: StorageSpec['retention'] | undefined;
@@ -147,7 +145,6 @@ export function statefulSet(role: Role, shape: SetShape): StatefulSet {
   };
 }
 
-/** A Deployment that makes a new pod ready before it stops an old pod. */
 export function deployment(role: PodRole, name: string, replicas: number): Deployment {
   const template = podTemplate(role);
   return {

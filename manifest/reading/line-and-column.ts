@@ -16,8 +16,8 @@ export interface Place {
 }
 
 /**
- * The position of `path`, or of the innermost existing block when the field is missing. With
- * `atKey`, the position of the key instead of the value.
+ * The position of the value at `path`, or of its key if `atKey` is true. If the field is missing, the
+ * position of the innermost block that exists.
  */
 export function placeOf(
   document: Document.Parsed,

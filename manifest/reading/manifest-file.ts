@@ -1,7 +1,6 @@
 /**
- * Reads a manifest file, which is YAML with one or more documents, and turns each RocketMQCluster
- * into its components. The result has all defaults, and only fields that have an effect: others are
- * refused.
+ * Reads a manifest file, which is YAML with one or more documents, and turns each RocketMQCluster into
+ * its components. The result has all defaults. Fields that would have no effect are refused.
  */
 import { type Document, isMap, type LineCounter } from 'yaml';
 import { findNearest } from '../../config/mod.ts';
@@ -124,7 +123,6 @@ function readDocument(value: unknown, report: Report): Opened {
   }
 }
 
-/** Returns the manifest if it is valid, and reports its problems otherwise. */
 function readAs<Name extends KindName>(
   kind: Name,
   value: unknown,
@@ -200,7 +198,6 @@ function unresolved(file: string, components: readonly ComponentManifest[]): Man
   });
 }
 
-/** The references of a component, by the kind that they refer to. */
 function referencesOf({
   kind,
   spec,

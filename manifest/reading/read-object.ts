@@ -33,14 +33,10 @@ type Answer<Name extends KindName> = { readonly manifest: Manifests[Name] } | Un
 
 /**
  * Caches the result for each object, because every reconcile of a broker set also reads its name
- * server. This works because the caches return the same immutable object until it changes.
+ * server. This works because the operator's caches return the same immutable object until it changes.
  */
 const answers = new WeakMap<object, Answer<KindName>>();
 
-/**
- * `raw` is an object from the API server; its status and the metadata that the server sets are
- * ignored.
- */
 export function readObject<Name extends KindName>(kind: Name, raw: unknown): Answer<Name> {
   // Use a cached result only if the object is read as its own kind.
   const known = isBlock(raw) && raw['kind'] === kind ? answers.get(raw) : undefined;
@@ -56,10 +52,7 @@ const TOO_DEEP: Problem = {
   message: `is nested deeper than the ${LEVELS_MAX} levels that it may have`,
 };
 
-/**
- * Reads `value` as a manifest of `kind` that `runner` can run; a RocketMQCluster is checked with
- * all of its components.
- */
+/** Reads `value` as a manifest that `runner` can run. Also checks the components of a cluster. */
 export function readKind<Name extends KindName>(
   kind: Name,
   value: unknown,
@@ -80,7 +73,7 @@ export function readKind<Name extends KindName>(
 
 /** Problems of the components, each with its path in the RocketMQCluster. */
 function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[] {
-  // Do not report a field that is derived from fields that the cluster's check already refuses.
+  // Skip `issuersSecretName`. It comes from the cluster's issuers, which are refused already.
   const derived = runner !== 'operator' && issuerNames(cluster).length > 0 && ISSUER_KEYS.path;
   return childrenOf(cluster).flatMap(({ kind, manifest, placeOf }) => {
     const read = readKind(kind, manifest, runner);
@@ -95,7 +88,6 @@ function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[]
   });
 }
 
-/** Keeps only the fields that people write, and drops those that the API server sets. */
 function written(raw: unknown): unknown {
   if (!isBlock(raw)) return raw;
   const { status: _status, metadata, ...rest } = raw;
@@ -107,7 +99,6 @@ function written(raw: unknown): unknown {
 }
 
 function unusable(problems: readonly Problem[]): Unusable {
-  // Invalid fields are reported first; unimplemented fields only if no field is invalid.
   const wrong = problems.filter(({ isUnimplemented }) => isUnimplemented !== true);
   const reported = wrong.length > 0 ? wrong : problems;
   return {

@@ -39,7 +39,7 @@ export function isRestoring(properties: Properties): boolean {
   return properties['restoreEndpoint'] !== undefined;
 }
 
-/** Drops the restore options. They matter for only one start, so removing them restarts no broker. */
+/** Drops the restore options. A broker needs them only once, so their removal must not restart it. */
 export function withoutRestore(properties: Properties): Properties {
   return Object.fromEntries(Object.entries(properties).filter(([key]) => !RESTORE_KEY.test(key)));
 }

@@ -14,7 +14,7 @@ interface GroupFacts {
   readonly nameServers: readonly string[];
   /** host:port of each controller; empty if the group has no controllers. */
   readonly controllers?: readonly string[];
-  /** How long the controllers should wait for a heartbeat. */
+  /** How long the controllers wait for a broker's heartbeat. */
   readonly heartbeatMs?: number | undefined;
   /** The known zones of the group's brokers, by broker id. */
   readonly zones?: readonly (readonly [id: number, zone: string])[];
@@ -31,7 +31,6 @@ const RECONNECT_MS = 20_000;
 /** The brokers of a DLedger group elect their master through this port. */
 export const DLEDGER_PORT = 40_911;
 
-/** The name of the Service that leads clients of a group to its master. */
 export function masterServiceName(group: string): string {
   return `${group}-master`;
 }
@@ -96,7 +95,7 @@ function siteOf(
   };
 }
 
-/** Whether the broker has only an initial user, and so would show passwords to anybody (ADR 47). */
+/** Whether the broker has an initial user but no server user. Anybody could read passwords (ADR 47). */
 function wouldTellPasswords({ auth, config, pod }: BrokerSetSpec): boolean {
   const has = (key: string): boolean =>
     Boolean(config[key]?.trim()) ||
@@ -106,7 +105,6 @@ function wouldTellPasswords({ auth, config, pod }: BrokerSetSpec): boolean {
   return has('initAuthenticationUser') && !hasServerUser;
 }
 
-/** Without controllers a group has one broker, and no replicas to wait for. */
 function replicationOf(
   spec: BrokerSetSpec,
   controllers: readonly string[],
@@ -156,7 +154,7 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
   };
 }
 
-/** Sets no group address in the mode `PodIP`, because its clients may be unable to resolve names. */
+/** Sets no group address in the mode `PodIP`, because clients may be unable to resolve names. */
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
   // Brokers of version 0.1 refuse to start if `groupReconnectMillis` is set.

@@ -11,7 +11,6 @@ const USES = { backup: 'backup', restore: 'restore', tiering: 'tier' } as const;
 
 type Use = (typeof USES)[BucketField];
 
-/** Returns the spec with the volumes and the startup probe that the buckets need. */
 export function withBuckets(spec: BrokerSetSpec): BrokerSetSpec {
   const { pod, probes, restore } = spec;
   const volumes = BUCKET_FIELDS.flatMap((field) => {

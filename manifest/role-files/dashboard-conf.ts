@@ -11,7 +11,6 @@ import {
   type SecuritySpec,
 } from './security.ts';
 
-/** The folders at which the dashboard's volumes are mounted, by volume name. */
 export const DASHBOARD_FOLDERS = {
   managed: '/etc/gantry-managed',
   login: '/etc/gantry-login',
@@ -32,7 +31,6 @@ export function callerSecurity({ metadata, spec }: RocketMQCluster): SecuritySpe
   };
 }
 
-/** How the dashboard reaches the cluster, and what it may change there. */
 export function dashboardProperties(
   spec: DashboardSpec & SecuritySpec,
   nameServers: readonly string[],
@@ -52,7 +50,7 @@ export function dashboardProperties(
   };
 }
 
-/** The login options. They include the bind address: only a dashboard with a login may listen on all. */
+/** The login options. They set `bindAddress`: only a dashboard with a login may listen publicly. */
 export function loginProperties(spec: DashboardSpec): Properties {
   const { accountsSecretName, oidc } = spec;
   const { login, accounts, oidc: ofOidc } = DASHBOARD_FOLDERS;

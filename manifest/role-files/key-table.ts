@@ -1,9 +1,9 @@
 /**
- * The options of a role, for the keys in its file: which take effect in a running process, which
- * values are refused, and the defaults.
+ * What a role's option table says about the keys in its file: which keys take effect in a running
+ * process, which values are refused, and the defaults.
  *
- * The options are those of this version. A process of another version may have others, so only keys
- * that a process lists are sent to it.
+ * The options are those of this version. A process of another version may have other options, so a
+ * process is sent only the keys that it lists.
  */
 import { ConfigError, type Host, loadConfig, type Options, type Schema } from '../../config/mod.ts';
 
@@ -12,9 +12,7 @@ export type Properties = Readonly<Record<string, string>>;
 export interface KeyTable {
   /** Whether a change of `key` takes effect in a running process, without a restart. */
   isLive(key: string): boolean;
-  /**
-   * Why the role would not start with `properties`, by key. The key `''` means a combination of keys.
-   */
+  /** Why the role would not start with `properties`, by key. `''` means a combination of keys. */
   refusals(properties: Properties): ReadonlyMap<string, string>;
   /** Warnings about valid `properties` that do not take effect as written. */
   remarks(properties: Properties): readonly string[];
@@ -25,7 +23,7 @@ export interface KeyTable {
 /** A dummy host. Only startup options have defaults that depend on the machine, so any host works. */
 const NO_HOST: Host = { name: 'pod', address: '127.0.0.1', homeFolder: '/', environment: {} };
 
-/** Matches errors about keys that have no effect. These errors must not block the whole file. */
+/** Extracts the key from an error about an old ACL switch, so that only this key is refused. */
 const OLD_ACL = /^(?:aclEnable|enableACL)(?= is )/;
 
 export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {

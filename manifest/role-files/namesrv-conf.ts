@@ -3,7 +3,6 @@ import type { NameServerSpec } from '../kinds/name-server.ts';
 import { DATA_FOLDER } from './role-file.ts';
 import { securityProperties } from './security.ts';
 
-/** The name server's port for clients outside of Kubernetes. */
 export const EXTERNAL_NAME_SERVER_PORT = 9877;
 
 export function nameServerProperties(spec: NameServerSpec): Record<string, string> {

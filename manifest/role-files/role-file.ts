@@ -36,7 +36,6 @@ function parseJsonFile(text: string): Properties {
   }
 }
 
-/** A hash of the `properties` that take effect only after a restart. */
 export function restartHash(properties: Properties, keys: Pick<KeyTable, 'isLive'>): string {
   const atStart = Object.entries(properties).filter(([key]) => !keys.isLive(key));
   return hashText(formatRoleFile(Object.fromEntries(atStart)));

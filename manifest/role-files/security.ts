@@ -14,7 +14,6 @@ export interface SecuritySpec {
   readonly config?: Properties;
 }
 
-/** The folders at which Secrets are mounted, by volume name. */
 export const SECRET_FOLDERS = {
   tls: '/etc/gantry-tls',
   'broker-tls': '/etc/gantry-broker-tls',
@@ -31,7 +30,7 @@ export const ISSUERS_FILE = 'issuers.json';
 
 export type SecretVolume = keyof typeof SECRET_FOLDERS;
 
-/** The Secrets that the component's pods mount. */
+/** The volume name and the Secret name of each Secret that the component's pods mount. */
 export function secretsOf({
   tls,
   brokerTls,
@@ -89,7 +88,7 @@ export function listenerProperties({ mode, clientAuth, clientCaSecretName }: Tls
   };
 }
 
-/** Always configures a client certificate, so that other servers can start to require one. */
+/** The TLS options for calls. They always include a client certificate, so servers can require one. */
 export function callProperties({ mode, serverName }: BrokerTlsSpec, folder: string): Properties {
   return {
     useTLS: 'true',
@@ -116,8 +115,8 @@ export function managementProperties(
 }
 
 /**
- * Renders `logOnly` even if `enabled` is false. It takes effect without a restart, so pods that still
- * check requests would otherwise start to refuse their already replaced peers.
+ * Renders `logOnly` even if `enabled` is false, because it takes effect without a restart. While auth
+ * is being turned off, old pods would otherwise start to refuse the pods that were already replaced.
  */
 export function authProperties(auth: AuthSpec): Properties {
   const { enabled, logOnly, adminSecretName, issuersSecretName } = auth;

@@ -47,7 +47,7 @@ function problemsOf(detail: Detail, root: TSchema, manifest: unknown): Problem[]
       atKey: true,
     }));
   }
-  // These errors only repeat what the keywords above report in detail.
+  // An error with the keyword `boolean` only repeats what the cases above report in detail.
   if (detail.keyword === 'boolean') return [];
   // This error is about a refused key, which was reported above by its name.
   if (detail.schemaPath.endsWith('/propertyNames')) return [];
@@ -77,7 +77,6 @@ function expected(detail: Detail, schema: unknown): string {
   return `expected ${describeExpected(schema)}`;
 }
 
-/** Describes the values that a schema accepts. */
 function describeExpected(schema: unknown): string {
   const { expected, enum: words, const: only, type, minimum, maximum } = record(schema);
   if (typeof expected === 'string') return expected;
@@ -114,7 +113,6 @@ function show(value: unknown): string {
   return JSON.stringify(value);
 }
 
-/** Splits a JSON pointer into its segments. */
 function stepsOf(pointer: string): string[] {
   return pointer
     .split('/')

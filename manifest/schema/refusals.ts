@@ -79,7 +79,6 @@ function differences(value: unknown, usual: unknown, steps: readonly string[]): 
   );
 }
 
-/** A manifest with only defaults. */
 function defaultsOf(schema: TSchema): unknown {
   return withDefaults(schema, { metadata: {}, spec: {} });
 }

@@ -1,11 +1,11 @@
 /**
  * Rules across fields, as data.
  *
- * `cel` is the condition for the API server, and `holds` is the same condition in TypeScript, for
- * manifests that no API server checks; tests ensure that they agree. In CEL, `self` is the spec and
- * `oldSelf` the previous one. With `at: 'root'` they are the whole object, for rules that need its
- * name or status. Other rules are at the spec, so that the status of an object can still be written
- * when its spec is older than the rule.
+ * `cel` is the condition for the API server. `holds` is the same condition in TypeScript, for manifests
+ * that no API server checks. Tests ensure that the two agree. In CEL, `self` is the spec and `oldSelf`
+ * the previous spec. If a rule needs the name or the status, it has `at: 'root'`, and both are the
+ * whole object. Other rules stay at the spec, so that the status can still be written if an old spec
+ * breaks a new rule.
  */
 
 export interface Named<Spec> {
@@ -57,7 +57,6 @@ export interface LocalTransition<Spec> {
   readonly message: (now: Named<Spec>, before: Named<Spec>) => string;
 }
 
-/** The program that runs a manifest: the operator, or `gantry up` on one machine. */
 export type Runner = 'operator' | 'gantry up';
 
 /**

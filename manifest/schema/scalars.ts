@@ -59,7 +59,7 @@ export const textMap = (options: FieldOptions & { readonly maxProperties?: numbe
     ...options,
   });
 
-/** A map from text to text that only the API server checks. */
+/** A string map without size limits, for metadata that the API server checks itself. */
 export const anyTextMap = (options: FieldOptions = {}) =>
   Type.Unsafe<Readonly<Record<string, string>>>({
     type: 'object',

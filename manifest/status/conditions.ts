@@ -15,7 +15,6 @@ const conditionFields = block({
   ),
 });
 
-/** A condition in a status; its types and reasons are those of the vocabulary. */
 export type Condition = StatedCondition &
   Pick<Static<typeof conditionFields>, 'lastTransitionTime' | 'observedGeneration'>;
 

@@ -35,7 +35,6 @@ export type Phase = (typeof PHASES)[number];
 export const phase = () =>
   Type.Optional(oneOf([...PHASES], { description: 'Its state in one word, for people.' }));
 
-/** The running version of Gantry, and the wanted one. */
 export const versionFields = {
   version: text('Version that every pod runs.'),
   targetVersion: text('Version that the pods are to run.'),
@@ -61,7 +60,6 @@ export const heldGates = () =>
     }),
   );
 
-/** Counts of pods, as in every workload of Kubernetes. */
 export const replicaFields = {
   selector: text('Labels of the pods, for autoscalers.', 1024),
   replicas: count('Pods that there are.'),

@@ -7,7 +7,7 @@
 
 interface ConditionRow {
   readonly doc: string;
-  /** Whether the condition comes from polling servers, and so may lag. Kubernetes reports at once. */
+  /** Whether the condition comes from polling servers, and so may lag, unlike a watch of Kubernetes. */
   readonly isAsked: boolean;
   readonly reasons: Readonly<Record<string, string>>;
 }

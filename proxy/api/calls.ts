@@ -33,7 +33,7 @@ const statusOnly = message({ status: [1, status] });
 const withOffset = message({ status: [1, status], offset: [2, long] });
 const nonce = optional(message({ nonce: [1, text] }));
 
-/** Only one command is set. */
+/** Only one of the commands is set. */
 const telemetryCommand = message({
   status: [1, status],
   settings: [2, optional(settings)],

@@ -60,7 +60,7 @@ function kind<T>(
 
 const writeVarint = (writer: WireWriter, value: number): void => writer.varint(value);
 
-/** int32, and all enums. */
+/** Used for int32 and for all enums. */
 export const int = kind<number>('int32', 0, (reader) => reader.varint() | 0, writeVarint);
 export const long = kind<number>('int64', 0, (reader) => reader.varint(), writeVarint);
 

@@ -75,7 +75,7 @@ export class Topic {
     this.#turn = previous === undefined ? 0 : previous.#turn;
   }
 
-  /** Includes the brokers that have vanished recently. */
+  /** Includes the brokers that have vanished from the route recently. */
   get knownBrokers(): string[] {
     return [...this.#writable.keys()].sort();
   }

@@ -64,7 +64,6 @@ export class ApiService implements HttpService {
       ...routes.flatMap(({ row }) => Object.keys(row.headers)),
     ]),
   ];
-  /** Requests whose handlers have not finished. */
   openCalls = 0;
   readonly #parts: ApiParts & OperationParts;
   #description: string | undefined;

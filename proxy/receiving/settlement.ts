@@ -34,7 +34,7 @@ export class Settlement {
   readonly #cluster: Cluster;
   readonly #mergesAcks: boolean;
   readonly #window: RequestWindow;
-  /** The batches of this turn, by group. */
+  /** The batches of this turn, by consumer group. */
   readonly #batches = new Map<string, Batch[]>();
 
   constructor(clock: Clock, cluster: Cluster, mergesAcks: boolean, noteRefusal: NoteRefusal) {

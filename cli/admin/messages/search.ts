@@ -53,7 +53,6 @@ export async function queryMessages(
   throw new CommandError('NotFound', `Topic "${topic}" has no message with ${by} "${text}"`);
 }
 
-/** Returns the number of messages printed. */
 async function printFirstPage(
   invocation: Invocation,
   connection: admin.Connection,

@@ -51,7 +51,7 @@ test('rules are listed, replaced and deleted, and a check names the rule that de
     expect(await reasonFor('Topic:orders', '10.0.0.1')).toBe('the rule Deny Pub on Topic:orders');
     expect(await reasonFor('Topic:orders', '11.0.0.1')).toBe('the rule Allow Pub,Sub on Topic:o*');
     expect(await reasonFor('Topic:bills')).toBe('no rule matches');
-    await commands.removeRule(terminal, denied);
+    await commands.removeRule(terminal, { ...denied, resource: 'topic:orders' });
     expect(await reasonFor('Topic:orders', '10.0.0.1')).toContain('Allow');
     await expect(commands.removeRule(terminal, denied)).rejects.toThrow('has no such rule');
   }));

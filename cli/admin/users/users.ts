@@ -166,7 +166,8 @@ export async function putRule(
 }
 
 export async function removeRule(invocation: Invocation, options: RuleOptions): Promise<void> {
-  const { user, resource } = options;
+  const { user } = options;
+  const resource = admin.resourceOf(options.resource);
   const which = { resource, policyType: policyTypeOf(options) };
   const reached = await withMasters(invocation, options, async (masters) => {
     const rules = await admin.listRules(masters, user);

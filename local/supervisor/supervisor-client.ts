@@ -38,7 +38,7 @@ async function startSupervisor(folder: StateFolder): Promise<SupervisorClient> {
   while (performance.now() < deadline) {
     const client = await findSupervisor(folder);
     if (client !== undefined) return client;
-    if (child.exitCode !== null) {
+    if (child.exitCode !== null || child.signalCode !== null) {
       const said = readFileSync(folder.supervisorLog, 'utf8').trim();
       throw new CommandError('Failed', `The supervisor of ${folder.cluster} ended: ${said}`);
     }

@@ -158,7 +158,7 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
   // Brokers of version 0.1 refuse to start if `groupReconnectMillis` is set.
-  const isOld = /(?:^|:)0\.1\./.test(spec.version ?? spec.image ?? '');
+  const isOld = [spec.version, spec.image].some((text) => /(?:^|:)0\.1\./.test(text ?? ''));
   const reconnects = spec.advertise.target === 'Master' && !isOld;
   return {
     groupAddress: `${masterServiceName(group)}.${metadata.namespace}.svc:${GROUP_PORT}`,

@@ -443,7 +443,6 @@ export function hasElections(config: BrokerConfig): boolean {
   return config.enableControllerMode || config.enableDLegerCommitLog;
 }
 
-/** Whether `host` is an address that identifies this broker, so not a wildcard. */
 function isOwnAddress(host: string): boolean {
   return IP.test(host) && host !== '0.0.0.0' && host !== '::';
 }

@@ -13,7 +13,7 @@ export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly replication: Replication<ConfiguredRoles>;
   readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
-  /** The default handler. It gets every such request that is not from a returning master. */
+  /** The default handler. It gets the requests that do not come from a returning master. */
   readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
   readonly master: MasterSide;
   readonly slave: SlaveSide;

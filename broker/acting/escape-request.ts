@@ -12,7 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 
 const KEPT_FLAGS = SYS_FLAG.compressed | SYS_FLAG.multiTags | SYS_FLAG.compressionMask;
-/** So high that the receiver never makes the message a dead letter. The first broker decided that. */
+/** So high that the receiver never makes the message a dead letter. Only this group decides that. */
 const RETRIES_MAX = 2 ** 31 - 1;
 
 /** The send header, with the queue id in this broker group; undefined if the message has no topic. */

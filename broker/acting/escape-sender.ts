@@ -138,7 +138,7 @@ export class EscapeSender {
     }
   }
 
-  /** Resolves with whether the stored message is safe. */
+  /** Resolves with false if the master answered with one of the `UNSAFE` codes. */
   async #sendOne(record: DecodedRecord): Promise<boolean> {
     const { client, config, topics } = this.#parts;
     const group = `InnerProducerGroup_${config.brokerName}_${config.brokerId}`;

@@ -54,7 +54,7 @@ export class Escapes {
 /** On a master: the messages that slaves have passed on, so the master skips them. Not saved. */
 export class TakenEscapes {
   #taken: readonly Escapes[] = [];
-  /** True while the master waits for its slaves. It delivers nothing until then. */
+  /** True while the master waits for its slaves, and so delivers no waiting messages. */
   isAwaited = false;
   /** The log offset after the last half message that has escaped. */
   halvesEnd = 0;

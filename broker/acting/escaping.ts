@@ -20,7 +20,7 @@ import type { EscapeSender } from './escape-sender.ts';
 import type { Escapes } from './escapes.ts';
 
 const HELD_MAX = 10_000;
-/** Limit for one step. It applies to each delay level, to timed messages and to transactions. */
+/** Messages per step. The limit applies to each delay level, to timers and to transactions. */
 const MESSAGES_AT_ONCE = 256;
 
 export interface EscapingParts {
@@ -48,7 +48,6 @@ export class Escaping {
     for (const logOffset of parts.escapes.held) parts.sender.add(logOffset);
   }
 
-  /** Does a small part of the work. */
   step(): void {
     const { clock, sender, store } = this.#parts;
     const nowMs = clock.wallMs();
@@ -103,7 +102,7 @@ export class Escaping {
 
   #beginWalk(): DueWalk | undefined {
     const { escapes, store, timers } = this.#parts;
-    // Without a journal, nothing else settles the timers once the master is gone.
+    // The master is gone, so settle the adopted timers here. If there is no journal, nothing else does.
     timers?.settleAdopted();
     const fromMs = timers?.deliveredMs;
     if (fromMs === undefined) return undefined;

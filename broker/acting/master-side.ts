@@ -29,7 +29,7 @@ import type { LightOffsets } from './slave-commits.ts';
 const TICK_MS = 100;
 const ASK_MS = 1000;
 const WARN_MS = 10_000;
-/** How long to look for slaves. A running slave registers with a restarted name server sooner. */
+/** How long to look for slaves. A running slave registers again within this time. */
 const SEARCH_MS = 15_000;
 
 const WAITS = 'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline';
@@ -57,9 +57,7 @@ export interface MasterSideParts {
   readonly addresses: { readonly masterAddress: string; readonly masterHaAddress: string };
   /** Returns the messages that this broker passed on to other groups while it was a slave. */
   readonly ownEscapes: () => SlaveProgress['escaped'];
-  /** Tells the registration that the broker may join the routes. */
   readonly onOnline: () => void;
-  /** Tells `transactions/` that some open transactions have moved to another broker group. */
   readonly onHalvesEscaped: () => void;
 }
 
@@ -67,7 +65,7 @@ export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
   /** Log offset of the last offset reset. A slave whose journal is not past it may miss that reset. */
   #resetAt = 0;
-  /** Slaves that have messages which this master has lost. It waits for them even if they are down. */
+  /** Slaves that have messages which this master has lost. The master waits even if they are down. */
   readonly #onlyCopies = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;

@@ -18,7 +18,7 @@ export class Members {
   #dueMs = Number.NEGATIVE_INFINITY;
   #doubtedMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
-  /** By broker id. Unchanged while no name server answers; undefined before the first answer. */
+  /** Keyed by broker id. Undefined until a name server answers; unchanged while none answers. */
   addresses: ReadonlyMap<number, string> | undefined;
 
   constructor(parts: MembersParts) {

@@ -28,7 +28,7 @@ export async function handOverProgress(
         body: slaveProgress.encode(part),
       });
       if (header.startMs === master.startMs) continue;
-      // The master has restarted between the comparison of the logs and the connection, or since.
+      // The master has restarted since the slave compared the logs.
       onOtherProcess(header.startMs);
       return false;
     }

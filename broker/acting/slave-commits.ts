@@ -14,7 +14,6 @@ import { type ConsumerOffsets, type OffsetWatcher } from '../offsets/consumer-of
 /** Once this many topic and group pairs are kept, new pairs of light queues are ignored. */
 const KEYS_MAX = 100_000;
 
-/** Port to the light queues. */
 export interface LightOffsets {
   atSlave: Pick<SlaveCommits, 'find' | 'keep'> | undefined;
   isQueue(name: string): boolean;
@@ -80,7 +79,6 @@ export class SlaveCommits implements OffsetWatcher {
 
   onReset(): void {}
 
-  /** Sets the group's offset on this slave to the offset of `commit`. */
   restore(commit: SlaveCommit): void {
     this.#put(commit);
     if (this.#light.isQueue(halvesOf(commit.key)[0])) return;

@@ -100,8 +100,8 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   /**
-   * Whether the master that started at `startMs` may join the routes. Consumers commit here until it
-   * joins, so it must not wait for a moment without commits.
+   * Whether the master that started at `startMs` may join the routes. Consumers keep committing at this
+   * slave until then, so one complete hand-over is enough, even if newer commits exist.
    */
   hasHandedOverTo(startMs: number): boolean {
     if (this.isActing || this.#sender.isSending || !this.#escapes.isEmpty) return false;
@@ -135,7 +135,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     this.#file.saveNow();
   }
 
-  /** Call it when this slave has become master. Takes over its own progress and empties the file. */
+  /** Call it when this slave has become master. Applies the saved progress and empties the file. */
   release(): SlaveProgress['escaped'] {
     this.#loadFile();
     const { commits, escaped } = this.toBody();

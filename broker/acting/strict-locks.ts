@@ -1,6 +1,6 @@
 /**
- * `lockInStrictMode`: a consumer gets a queue only if most brokers of the group have locked it for that
- * consumer. So a slave that acts as master does not give the queue to a second consumer.
+ * `lockInStrictMode`: a consumer gets a queue only if a majority of the group's brokers have locked it
+ * for that consumer. So a slave that acts as master does not give the queue to a second consumer.
  */
 import { lockAnswer, lockRequest, type MessageQueue } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
@@ -21,7 +21,7 @@ export interface StrictLockParts {
   readonly role: Pick<BrokerRole, 'brokerId'>;
   readonly members: Members;
   readonly client: Pick<RemotingClient, 'request'>;
-  /** The handlers that lock on this broker only. */
+  /** The handlers that lock queues only on this broker. */
   readonly ordinary: LockHandlers;
 }
 

@@ -60,10 +60,8 @@ export function groupHandlers(parts: GroupParts): Pick<Handlers<typeof brokerReq
 }
 
 function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupParts) {
-  /** Answers once the change is on disk. */
   const done = () => metadata.saved().then(() => ({}));
   const putAll = (list: readonly SubscriptionGroupConfig[]) => {
-    // Check all groups before creating the first one.
     const changed = list.map((request) => changeGroup(groups.peek(request.groupName), request));
     groups.requireRoom(changed);
     for (const config of changed) groups.put(config);

@@ -13,7 +13,7 @@ import { requireDeletable } from './topic-handlers.ts';
 type BrokerHandlers = Handlers<typeof brokerRequests>;
 type Names = 'DELETE_TOPIC_IN_BROKER_LIST' | 'DELETE_SUBSCRIPTION_GROUP_LIST';
 
-/** The deletions of a part share one save of the tables. */
+/** Number of names in one part of the list. Their deletions share one save of the tables. */
 const PART_NAMES = 64;
 
 export function listDeletionHandlers(

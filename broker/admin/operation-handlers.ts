@@ -41,7 +41,6 @@ export interface OperationParts {
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
   readonly state: () => RuntimeFacts;
-  /** Tells the other parts of the broker the names of the options that have changed. */
   readonly onConfigChanged: (names: readonly string[]) => void;
   readonly store: RetentionStore;
   readonly removeUnusedTopics: () => void;

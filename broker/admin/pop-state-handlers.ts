@@ -124,7 +124,7 @@ function findCheckpoint({ checkpoints }: GroupQueue, offset: number): Checkpoint
   return [...checkpoints.values()].find((it) => offsetsIn(it.offsets, ~it.acked).includes(offset));
 }
 
-/** A copy in a retry topic has its number of retries. An unreadable copy had at least one retry. */
+/** Reads the number of retries from a message in a retry topic. Returns 1 if it is unreadable. */
 function retriesOf({ store }: PopParts, stored: ConsumeQueue, offset: number): number {
   const isStored = offset >= stored.minOffset && offset < stored.maxOffset;
   if (!isStored || !store.isIntact(stored, offset)) return 1;

@@ -95,7 +95,6 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
   };
 }
 
-/** Returns all readable queues for a negative `queueId`. */
 function requireQueueIds({ config: { readQueueNums } }: Topic, queueId: number): number[] {
   if (queueId >= readQueueNums) {
     throw new Failure(

@@ -15,7 +15,6 @@ export interface RuntimeFacts {
   readonly startAcceptMs: number;
   readonly sent: SendCounts;
   readonly delivered: DeliveryCounts;
-  /** How long senders wait for their answers. */
   readonly sendTimes: {
     readonly slowestMs: number;
     /** The number of messages in the last minute, indexed by their wait in milliseconds. */
@@ -48,17 +47,16 @@ export interface RuntimeFacts {
     readonly end: number;
   }[];
   readonly openTransactions: number;
-  /** The number of unacknowledged POP messages, if known, and of the timed messages that record pops. */
+  /** `unacked` counts POP messages, if known. `waitingNotes` counts timed messages that record pops. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
-  /** Entries about the backups of the group, its tiered storage and its encryption keys, if it has any. */
+  /** Runtime info about backups, tiered storage and encryption keys, if the group uses them. */
   readonly backups?: Readonly<Record<string, string>> | undefined;
-  /** Entries for the other brokers of a group with elections. */
+  /** Runtime info that the other brokers of a group with elections read. */
   readonly group?: Readonly<Record<string, string>> | undefined;
   readonly timed: {
     readonly waiting: number;
     readonly notOnWheel: number;
-    /** How late delivery is. */
     readonly lateMs: number;
   };
 }
@@ -88,7 +86,7 @@ const TIMES: readonly (readonly [range: string, endMs: number])[] = [
   ['5~10s', 10_000],
   ['10s~', Number.POSITIVE_INFINITY],
 ];
-/** RocketMQ's thread pools for requests that Gantry never queues. */
+/** RocketMQ has a thread pool for each of these requests. Gantry never queues them. */
 const POOLS = ['pull', 'litePull', 'query', 'ack'];
 
 export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {

@@ -23,7 +23,6 @@ export interface StateParts
   readonly store: QueueStore & RetentionStore;
   readonly delays: DelayProgress;
   readonly delayTopic: DelayTopic;
-  /** Undefined if timed messages are switched off. */
   readonly timers: Pick<Timers, 'facts'> | undefined;
   readonly timerCounts: TimerCounts;
   readonly intake: Pick<Intake, 'longestWaitMs' | 'times' | 'waiting'>;

@@ -20,7 +20,7 @@ export interface StaticTopicParts extends Pick<TopicParts, 'config' | 'topics' |
   readonly store: LogStore;
 }
 
-/** Shorter than mqadmin's timeout of five seconds. */
+/** Timeout of `untilVisible`. It is shorter than mqadmin's timeout of five seconds. */
 const VISIBLE_MS = 3000;
 const POLL_MS = 2;
 
@@ -59,7 +59,6 @@ export function staticTopicHandlers(
   };
 }
 
-/** Throws unless the mapping is for this topic and this broker. */
 function requireOurs(
   { config: { brokerName } }: StaticTopicParts,
   name: string,

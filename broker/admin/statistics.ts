@@ -46,7 +46,7 @@ for (const [span, [length, every]] of Object.entries(SPANS)) {
 }
 const slotCountOfTopics = rings.get('tenMinutes')?.start ?? slotCount;
 
-/** The samples of one number. No object is created for a sample, because there are millions. */
+/** The samples of one total. They are plain numbers, not objects, because there are millions. */
 class History {
   readonly #samples: number[];
   /** The number and time of the round before the first sample. The total was zero in that round. */
@@ -54,7 +54,6 @@ class History {
   readonly beginMs: number;
   /** Totals at the last midnight and at the one before. */
   readonly midnights: [number, number] = [0, 0];
-  /** The last round in which this total was sampled. */
   round = 0;
 
   constructor(beginRound: number, beginMs: number, isOfBroker: boolean) {
@@ -89,10 +88,9 @@ export class Statistics {
   readonly #readTotals: ReadTotals;
   /** Keyed by topic or cluster, then by `idOf`, so that deleting a topic needs no search. */
   readonly #histories = new Map<string, Map<string, History>>();
-  /** When each round began. */
+  /** The start time of each sampling round. */
   readonly #times = new History(0, 0, true);
   #round = 0;
-  /** When the round before this one began. */
   #formerMs: number;
   #day: number | undefined;
   #timer: Timer | undefined;
@@ -184,7 +182,6 @@ export class Statistics {
     return history;
   }
 
-  /** Forgets the totals that no longer existed in `round`. */
   async #dropMissing(round: number): Promise<void> {
     let inTurn = 0;
     for (const [topic, histories] of this.#histories) {

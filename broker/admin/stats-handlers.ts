@@ -44,9 +44,8 @@ export interface StatsParts extends ProgressParts {
   readonly address: string;
 }
 
-/** Reported as the store time if there is no such message. */
 const NO_TIME = -1;
-/** Small, because each queue needs a log read to get the time of its last consumed message. */
+/** Queues between two pauses. Each needs a log read for the time of its last consumed message. */
 const QUEUES_PER_STEP = 256;
 
 export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -88,19 +87,18 @@ export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerReq
   };
 }
 
-/** All groups, including those that have consumed nothing, with one entry per topic. */
 function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<BodyPart> {
   const { topics, groups, offsets, store, address: brokerAddr } = parts;
   const byGroup: Map<string, ConsumeStats[]>[] = [];
   let [totalDiff, totalInflightDiff, queueCount] = [0, 0, 0];
-  // A copy, because groups may be created during the pauses.
+  // Copy the names, because groups may be created while this generator pauses.
   const names = [...groups.names()];
   for (const group of names) {
     const stats: ConsumeStats[] = [];
     byGroup.push(new Map([[group, stats]]));
     for (const topic of offsets.topicsOf(group)) {
       if (isOrder && topics.find(topic)?.config.order !== true) continue;
-      // This list does not wait for tiered storage.
+      // Unlike `GET_CONSUME_STATS`, this request does not wait for tiered storage.
       const read = () => statsOf(parts, group, progressOf(parts, group, [topic]));
       const found = yield* awaiting(store.whenLoaded(read));
       if (found.offsetTable.size > 0) stats.push(found);

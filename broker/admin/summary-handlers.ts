@@ -51,7 +51,7 @@ export function summaryHandlers(
       try {
         while (page.addSlice()) {
           await (page.load ?? sleep(clock, PAUSE_MS));
-          // A broker that stops closes its connections before its store.
+          // Do not read further: a broker that stops closes its connections first, and then its store.
           if (connection.closed) throw new Failure('ServiceNotAvailable', CLOSED);
         }
       } finally {
@@ -64,7 +64,7 @@ export function summaryHandlers(
 
 const CLOSED = 'Cannot finish the summary: the connection is closed';
 
-/** One page. Its rows are bytes outside the heap, so the garbage collector need not move them. */
+/** A page of the summary. Its rows are in buffers, which the garbage collector need not move. */
 class Page {
   readonly #clock: Clock;
   readonly #endMs: number;

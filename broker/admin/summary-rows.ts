@@ -34,7 +34,6 @@ export interface SummaryParts extends ProgressParts {
   readonly consumers: Consumers;
   readonly delivered: DeliveryCounts;
   readonly statistics: Statistics;
-  /** Computes the lag of a group that consumes lite topics. */
   readonly liteLag: (group: string) => Generator<undefined, LiteLag | undefined>;
   readonly store: QueueStore;
 }
@@ -146,7 +145,7 @@ export class SummaryRows {
     return [group, topics, members, isEnabled, sum, ageMs, outPerSecond];
   }
 
-  /** A group needs no offsets in the `parent` of its lite topics. */
+  /** `parent` is the parent of the group's lite topics. The group needs no offsets in that topic. */
   *#groupRow(
     group: string,
     parent: string | undefined,
@@ -180,13 +179,12 @@ export class SummaryRows {
     return [group, names, countMembers(connected), isEnabled, ...lags, rounded(outPerSecond)];
   }
 
-  /** The group's topics, without those that its members have unsubscribed from. */
   #topicsOf(group: string, connected: ConsumerGroup | undefined): Iterable<string> {
     const withOffsets = this.#parts.offsets.topicsOf(group);
     if (connected === undefined || connected.subscriptions.size === 0) return withOffsets;
     const subscriptions = topicsOfMembers(connected);
     const kept = withOffsets.filter((topic) => isSubscribed(subscriptions, group, topic));
-    // A group may subscribe to any retry topic that fits its name.
+    // A group can subscribe to any retry topic. List only the retry topics that this group owns.
     const subscribed = [...subscriptions.keys()].filter(
       (topic) => !isRetryTopic(topic) || this.#ownersOf(topic).includes(group),
     );

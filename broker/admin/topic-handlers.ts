@@ -70,7 +70,6 @@ export function topicHandlers(parts: TopicParts): Pick<Handlers<typeof brokerReq
 
 function changes(parts: TopicParts) {
   const { config, topics } = parts;
-  /** Answers once the change is on disk. */
   const done = () => parts.metadata.saved().then(() => ({}));
   return {
     UPDATE_AND_CREATE_TOPIC: ({ header }) => {
@@ -158,7 +157,6 @@ function questions({ config, topics, mappings, offsets, consumers, largeBodies }
   } satisfies Partial<Handlers<typeof brokerRequests>>;
 }
 
-/** The new settings of the topic. Throws if they are not allowed. */
 export function configFor(
   { config, topics }: Pick<TopicParts, 'config' | 'topics'>,
   request: TopicRequest,

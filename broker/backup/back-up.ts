@@ -25,8 +25,8 @@ const ZEROS = Buffer.alloc(CHUNK_BYTES);
 const READS_MAX = 100;
 
 /**
- * Each part is valid until the next one is taken. Throws `StoreError` or `DiskError`; the archive is
- * then incomplete, and `restore` refuses it.
+ * Yields the archive in buffers. Each buffer is valid until the next one is taken. Throws `StoreError`
+ * or `DiskError`; the archive is then incomplete, and `restore` refuses it.
  */
 export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   requireStore(disk, folder);
@@ -35,7 +35,8 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
     const bytes = readUnchanged(disk, `${folder}/${name}`);
     if (bytes.length > 0) yield* small(name, bytes);
   }
-  // Check this after copying the checkpoint: it advances only after the light queues' folder exists.
+  // Look for the light queues' folder after copying the checkpoint, because the folder is created
+  // before the checkpoint advances.
   if (disk.exists(`${folder}/gantry-light`)) yield* small('gantry-light/table', Buffer.alloc(0));
   for (const path of compactedQueuesIn(disk, folder)) yield* compacted(disk, folder, path);
   yield* log(disk, folder);
@@ -51,14 +52,13 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   yield Buffer.alloc(2 * BLOCK_BYTES);
 }
 
-/** Ids of the keys that encrypt the passwords. Also reads the fallback copy, as a save renames it. */
+/** Ids of the keys that encrypt the passwords. Also reads `.bak`, because saving renames the file. */
 export function keyIdsOfStore(disk: Disk, folder: string): string[] {
   requireStore(disk, folder);
   const path = `${folder}/config/gantry-users.json`;
   return [path, `${path}.bak`].flatMap((one) => keyIdsIn(readIfThere(disk, one).toString()));
 }
 
-/** The key ids in the text of a file of users, which may be damaged. */
 function keyIdsIn(text: string): string[] {
   const found = text.matchAll(
     new RegExp(`[pP]assword":\\s*"${PASSWORD_PREFIX}(${KEY_ID}):[^"]{256}`, 'g'),
@@ -180,13 +180,12 @@ function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer>
   }
 }
 
-/** Copies the log files, from the newest file that has messages to the oldest. */
 function* log(disk: Disk, folder: string): Generator<Buffer> {
   let isEnd = true;
   const names = disk.list(`${folder}/commitlog`).filter(({ kind }) => kind === 'file');
   for (const { name } of names.reverse()) {
     const file = openIfThere(disk, `${folder}/commitlog/${name}`);
-    // Retention removes the oldest files first, and all newer files are copied already.
+    // Retention has removed this file, and so all older files too. All newer files are copied already.
     if (file === undefined) return;
     try {
       const bytes = isEnd ? endOfData(file) : file.size();

@@ -40,7 +40,9 @@ export class BackupKeys {
     return ids.filter((id) => !this.#users.keyIds.includes(id));
   }
 
-  /** The cluster's last backup. It tells a new group without a key file if the cluster encrypts. */
+  /**
+   * The last backup of any group. A new group with no key file learns from it if backups are encrypted.
+   */
   async findLastOfCluster(bucket: Bucket, { cluster, id }: Origin): Promise<Backup | undefined> {
     if (this.file.path !== '') return undefined;
     try {

@@ -53,7 +53,6 @@ interface Mark {
   readonly lastSum: string | undefined;
 }
 
-/** Undefined if the broker takes no backups. */
 export function createBackups(
   sources: Sources,
   { group, journal, light, users, userSharing }: Group,
@@ -150,10 +149,10 @@ function takeFrom(
         [before?.keyId ?? NO_KEY, ...userSharing.keyIds],
         userSharing.groups.encrypting,
       );
-    // Throws early if the backup would be refused, so that useless snapshots do not fill the log.
+    // Call `chooseKey` first because it may throw. Otherwise useless snapshots would fill the log.
     chooseKey();
     const marked = await mark(last?.sum, signal);
-    // Ask again: the master of a new group has waited for a replica, which should take the backup.
+    // Check again: a replica may have joined while the master waited, and should then take the backup.
     if (!(await isChosen(group))) return undefined;
     const key = chooseKey();
     const passwordKeyIds = [

@@ -32,10 +32,9 @@ export interface Part {
   /** Log offsets. A file's last part ends at the file's end, but omits the unused bytes there. */
   readonly start: number;
   readonly end: number;
-  /** The link of the previous part, or `NO_LINK`. */
+  /** `linkOf` the previous part, or `NO_LINK`. */
   readonly previous: string;
   readonly sum: string;
-  /** The id of the encryption key; absent if the part is not encrypted. */
   readonly keyId?: string | undefined;
 }
 
@@ -55,7 +54,7 @@ export interface Backup extends Origin {
   /** The range of the log that the broker had. */
   readonly start: number;
   readonly end: number;
-  /** The link of the backup's last part. */
+  /** `linkOf` the backup's last part. */
   readonly head: string;
   /** The bytes that the backup added to the bucket. */
   readonly addedBytes: number;
@@ -105,7 +104,6 @@ export function beginSum(previous: string): Hash {
   return createHash('sha256').update(previous);
 }
 
-/** Formats an offset as in the names of log files. */
 export function offsetName(offset: number): string {
   return String(offset).padStart(20, '0');
 }
@@ -132,7 +130,6 @@ export function neededKeyIds({ keyId = NO_KEY, otherKeyIds = [] }: Backup): stri
   return [keyId, ...otherKeyIds];
 }
 
-/** Returns the parts, sorted by their start. Other objects are ignored. */
 export async function listParts(
   bucket: Pick<Bucket, 'list'>,
   origin: Origin,
@@ -157,7 +154,7 @@ export async function listParts(
   return parts.sort((one, other) => one.start - other.start);
 }
 
-/** The backups of one group, or of all groups of all clusters with a name; the oldest first. */
+/** Lists the backups of a group, or of all clusters with the name `of`. The oldest comes first. */
 export async function listBackups(bucket: Bucket, of: Origin | string): Promise<Backup[]> {
   const folder = typeof of === 'string' ? `${of}/backups/` : folderOf('backups', of);
   const backups: Backup[] = [];

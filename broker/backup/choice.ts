@@ -1,4 +1,4 @@
-/** Chooses the backups that a restore needs, or says why there are none. Pure. */
+/** Pure functions that choose the backups that a restore needs, or say why there are none. */
 import { StoreError } from '../../store/mod.ts';
 import { parseTime, showTime } from '../options/times.ts';
 import type { Backup } from './catalog.ts';
@@ -67,7 +67,7 @@ export function findRestart(all: readonly Backup[], wish: Wish): Span | undefine
   return undefined;
 }
 
-/** Throws if the log was restarted, as after a lost disk. The last backup then holds an empty group. */
+/** Throws if the log began anew, as after a lost disk. The latest backup then lacks older messages. */
 function requireSameLog(backups: readonly Backup[], wish: Wish): void {
   const restart = findRestart(backups, wish)?.top;
   if (restart === undefined) return;
@@ -76,7 +76,7 @@ function requireSameLog(backups: readonly Backup[], wish: Wish): void {
   );
 }
 
-/** Throws if the new cluster has fewer groups than the original. It would silently lack messages. */
+/** Throws if the new broker set has fewer groups than the original, and so would lack messages. */
 function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: Chosen): void {
   if (wish.setGroups.length === 0) return;
   const setOf = (group: string): string => group.replace(/\d+$/, '');

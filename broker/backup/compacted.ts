@@ -63,7 +63,7 @@ export async function uploadCompacted(
   return queues;
 }
 
-/** Describes the compacted queues of a backup in the form in which a store imports them. */
+/** Converts the compacted queues of a backup to the form that a store can import. */
 export function offerOf(
   bucket: Bucket,
   backup: Backup,

@@ -40,7 +40,7 @@ export function windowsOf(backups: readonly Backup[]): Window[] {
   return windows;
 }
 
-/** The backups needed to restore to `untilMs` (default: the last backup); undefined if none do. */
+/** The backups needed to restore to `untilMs` (default: the last backup); undefined if impossible. */
 export function findSpan(backups: readonly Backup[], untilMs?: number): Span | undefined {
   const wantedMs = untilMs ?? backups.at(-1)?.timeMs ?? 0;
   const byTime = new Map(backups.map((backup) => [backup.timeMs, backup]));

@@ -10,7 +10,7 @@ import { beginSum, linkOf, listParts, offsetName, type Part, requirePart } from 
 import type { Chosen } from './choice.ts';
 import type { Span } from './coverage.ts';
 
-/** Small, because each part takes several times its size in memory until garbage collection. */
+/** Parts to download in parallel. Each takes several times its size until garbage collection. */
 const PARTS_AT_ONCE = 2;
 
 export interface DownloadParts {
@@ -21,7 +21,7 @@ export interface DownloadParts {
   readonly fileBytes: number;
 }
 
-/** Resolves with the end of the last record when the log is on disk. */
+/** Resolves, once the files are on disk, with the log offset at which the last record ends. */
 export async function download(parts: DownloadParts, chosen: Chosen): Promise<number> {
   const { bucket, folder, runtime } = parts;
   const { base, top, untilMs } = chosen;
@@ -64,7 +64,6 @@ export async function isSameLog(bucket: Bucket, { base, top }: Span): Promise<bo
 
 const WHOLE = { recordBytes: 0, isCut: false };
 
-/** The parts from the start of `base` to the end of `top`. */
 function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
   if (base.keyId !== top.keyId) {
     // The chain for a new key starts at the start of a log file, where a part of the old chain ends.

@@ -45,7 +45,7 @@ export function* encryptArchive(
   }
 }
 
-/** Passes an unencrypted archive through if `keys` allow it. Throws `StoreError`, also at the end. */
+/** Passes a plain archive through if `keys` allow it. Throws `StoreError` if the input ends early. */
 export async function* decryptArchive(
   archive: AsyncIterable<Buffer>,
   keys: KeyFile,

@@ -22,14 +22,12 @@ const SLICE_BYTES = 256 * 1024;
 
 export interface LogFilesParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk'>;
-  /** The file of the log that begins at this offset. */
   readonly pathOf: (start: number) => string;
   readonly fileBytes: number;
   /** Reports damage to the store. Returns false if the store will not repair it from another broker. */
   readonly onDamage: (offset: number, bytes?: number) => boolean;
   /** Maximum size of a part. A part with a single record may be larger. */
   readonly partBytes?: number;
-  /** The encryption key that appears in the names of the parts. */
   readonly key?: Key | undefined;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Lets the master write a snapshot of its metadata into the log, and waits until the snapshot is
+ * Asks the master to write a snapshot of its metadata into the log, and waits until the snapshot is
  * confirmed on this broker. A backup ends there. So a backup needs no file but the log, and even an
  * idle group has a record that shows until when the backup is complete.
  */
@@ -16,7 +16,7 @@ const POLL_MS = 20;
 export interface MarkParts {
   readonly clock: Clock;
   readonly store: QueueStore;
-  /** Asks the master to write a snapshot. Resolves with its end offset, or undefined if it does not. */
+  /** Asks the master for a snapshot. Resolves with its end offset, or undefined if none was written. */
   readonly askForSnapshot: () => Promise<number | undefined>;
   readonly signal: AbortSignal;
 }

@@ -1,6 +1,6 @@
 /**
- * Removes backups. This only lists and removes, so it needs no encryption key. Manifests go first, so
- * that an interruption leaves no manifest without its parts.
+ * Removes backups. It never reads an object, so it needs no encryption key. Manifests are removed
+ * first, so that an interruption leaves no manifest without its parts.
  */
 import type { Bucket } from '../../bucket/mod.ts';
 import { StoreError } from '../../store/mod.ts';

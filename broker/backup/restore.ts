@@ -6,12 +6,12 @@ import { type Disk, makeDurableFolder, type OpenFile } from '../../runtime/mod.t
 import { StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, readTarHeader } from './tar.ts';
 
-/** An archive with any other file name is not a backup, or is not meant for this folder. */
+/** The file names that an archive may contain. An archive with any other name is refused. */
 const NAME =
   /^(?:\.\/)?((?:config\/|commitlog\/|gantry-light\/|compaction\/\w+\/[\w%|-]+\/\d+\/)?\w[\w.-]*)$/;
 const END = Buffer.alloc(BLOCK_BYTES);
 
-/** Throws `StoreError` or `DiskError`, and then leaves no store. */
+/** Throws `StoreError` or `DiskError`. After an error, no store is left in `folder`. */
 export async function restore(
   disk: Disk,
   folder: string,
@@ -87,7 +87,6 @@ async function unpackFile(disk: Disk, path: string, { input, bytes }: Content): 
   await input.take(paddingAfter(bytes));
 }
 
-/** Reads the archive in pieces of the size that the caller asks for. */
 export class Input {
   readonly #chunks: AsyncIterator<Buffer>;
   #left: Buffer = Buffer.alloc(0);

@@ -39,7 +39,7 @@ export async function restoreAtStart(
   if (isEmpty(runtime, config)) await restoreFromBucket(runtime, config, open);
 }
 
-/** Resolves with the last store time that is restored. After a `StoreError` there is no store. */
+/** Resolves with the last store time that is restored. If it throws, no store is left on disk. */
 export async function restoreFromBucket(
   runtime: Runtime,
   config: BrokerConfig,

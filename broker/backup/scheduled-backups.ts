@@ -1,7 +1,8 @@
 /**
  * Takes the backups of a group when they are due. It runs on every broker of the group, and keeps
  * nothing on disk: the bucket says when the last backup was. The chosen broker takes a due backup, and
- * the others watch the bucket. If two brokers take a backup at the same time, the first to end counts.
+ * the others watch the bucket. If two brokers take a backup at the same time, only the backup that
+ * finishes first is kept.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -40,7 +41,6 @@ export interface ScheduleParts {
   /** Returns the time before which everything is older than `ageMs`. */
   readonly cutoffMs: (ageMs: number) => number;
   readonly open: (signal: AbortSignal) => Promise<Bucket>;
-  /** Asks the broker group whether this broker should take the next backup. */
   readonly isChosen: () => Promise<boolean>;
   /** Resolves with undefined if the backup was left to another broker. */
   readonly take: (
@@ -70,7 +70,6 @@ export class ScheduledBackups {
   #seenMs = 0;
   /** Undefined until the bucket has answered. */
   known: Known | undefined;
-  /** Why the last attempt failed; undefined if it did not. */
   failure: string | undefined;
   failures = 0;
   /** A message about a key that the backups need, but that is missing from the key file. */
@@ -132,7 +131,7 @@ export class ScheduledBackups {
     return known === undefined ? 0 : (known.all[0]?.timeMs ?? this.#parts.cutoffMs(DAY_MS));
   }
 
-  /** The log offset from which the next backup needs the log, to continue the last backup. */
+  /** The next backup needs the log from this offset on, in order to continue the last backup. */
   neededFrom(): number {
     return this.#parts.config.backupSuspended ? NEVER : (this.known?.last?.end ?? 1) - 1;
   }

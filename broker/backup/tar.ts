@@ -23,7 +23,6 @@ export function tarHeader({ name, bytes }: TarFile): Buffer {
   return block;
 }
 
-/** Undefined if the block is not the header of a regular file. */
 export function readTarHeader(block: Buffer): TarFile | undefined {
   let header: Header;
   try {

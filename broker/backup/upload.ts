@@ -30,7 +30,6 @@ export interface MarkedLog {
   readonly timeMs: number;
   /** False if the log was truncated below `end` after it was marked. */
   readonly isUnchanged: () => boolean;
-  /** Throws if `isUnchanged` is false. */
   readonly requireUnchanged: () => void;
   /** Whether the log has the snapshot with which this backup ends. The check needs no key. */
   readonly hasEndOf: (backup: Backup) => boolean;
@@ -47,7 +46,7 @@ export interface UploadParts {
   readonly onWritten: (bytes: number) => void;
 }
 
-/** Where a new backup begins, and its last part that is already in the bucket. */
+/** The log offset at which a new backup starts, and the last of its parts that the bucket has. */
 interface Beginning {
   readonly start: number;
   readonly followsMs: number;

@@ -36,19 +36,16 @@ interface CanariesParts {
   readonly clock: Clock;
   readonly groups: Pick<SubscriptionGroups, 'peek'>;
   readonly consumers: Pick<Consumers, 'find'>;
-  /** Tells the members to rebalance. */
   readonly notify: (group: ConsumerGroup) => void;
 }
 
 export interface Assignment {
   /** The SQL92 expression that selects the messages of the canary. */
   readonly messages: string;
-  /** The consumer gets the messages of these versions. */
   readonly versions: readonly ConsumerVersion[];
   readonly own: ConsumerVersion;
 }
 
-/** The state of a group's current canary rule. */
 interface Canary {
   readonly rule: CanaryRule;
   /** By topic: when a canary consumer was last seen. Initially the time of the first request. */
@@ -89,7 +86,7 @@ export class Canaries {
     return versionOfClient(this.findRule(group), clientId ?? '');
   }
 
-  /** The members that share the queues with a consumer of `version`; all members for undefined. */
+  /** The members that share the queues with a consumer of `version`; all if `version` is undefined. */
   membersOf(group: string, version: ConsumerVersion | undefined): Member[] {
     const members = [...(this.#parts.consumers.find(group)?.members.values() ?? [])];
     const rule = this.findRule(group);
@@ -114,7 +111,7 @@ export class Canaries {
     return versions.length === 1 ? versions[0] : undefined;
   }
 
-  /** Which messages a consumer gets; undefined without a canary. Throws for an unknown client. */
+  /** Which messages a consumer gets; undefined if there is no canary. Throws for an unknown client. */
   assign(group: string, topic: string, clientId: string | undefined): Assignment | undefined {
     const canary = this.#find(group);
     if (canary === undefined) return undefined;

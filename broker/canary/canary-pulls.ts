@@ -24,7 +24,7 @@ import { type Assignment, assignmentAfterEnd, type Canaries } from './canaries.t
 import { PulledQueue, type Reader } from './pulled-queue.ts';
 import { VersionFilter } from './version-filter.ts';
 
-/** As in `reader-checks.ts`. */
+/** How long a consumer that was moved back may still send old commits, as in `reader-checks.ts`. */
 const STALE_COMMITS_MS = 30_000;
 /** Pulls wait only briefly, because each new pull brings a commit and notices a dead canary. */
 const WAIT_MS_MAX = 1000;
@@ -44,7 +44,6 @@ export interface CanaryPullsParts {
   readonly canaries: Canaries;
   /** Resolves when all offset changes so far would survive a failover. */
   readonly whenSafe: () => Promise<void>;
-  /** Makes `pulling/` check the waiting pulls of the queue again. */
   readonly wake: (queue: ConsumeQueue) => void;
 }
 
@@ -63,7 +62,6 @@ export interface CanaryPull {
   readonly filter?: VersionFilter;
   /** Set if the pull must not read at its offset. The answer then gives the consumer another offset. */
   readonly move: Move | undefined;
-  /** How long to wait before the pull is served. */
   readonly pauseMs: number;
   readonly waitMsMax: number;
   noteAnswer(code: number, nextOffset: number, messages: number): void;
@@ -102,12 +100,12 @@ export class CanaryPulls {
     return this.#findVersions(group, topic, undefined) !== undefined;
   }
 
-  /** Call it when this broker's role changes. Offsets that it gave out may then mean other messages. */
+  /** Call it when the broker's role changes: offsets given to consumers may now name other messages. */
   forgetReaders(): void {
     this.#readings = new WeakMap();
   }
 
-  /** Refuses a canary consumer of a static topic. Its queues span brokers, so only stable reads them. */
+  /** Refuses a canary consumer of a static topic, because the queues of that topic span brokers. */
   requireStable(group: string, topic: string, { connection, fields }: Sender): void {
     const { canaries } = this.#parts;
     const clientId = canaries.findClientId(group, connection, fields);
@@ -142,14 +140,15 @@ export class CanaryPulls {
     return this.#plan(queue, reader, assigned ?? assignmentAfterEnd(versions.messages), pull);
   }
 
-  /** Returns false for an ordinary commit. Throws a `Failure` if the sender is not a consumer. */
+  /** Returns false if the caller must commit as usual. Throws if the sender is not a consumer. */
   commit(place: GroupQueue, offset: number, { connection, fields }: Sender): boolean {
     const { canaries, offsets } = this.#parts;
     const { group, queueId, topic } = place;
     if (this.findMode(group, topic) === undefined) return false;
     const clientId = canaries.findClientId(group, connection, fields);
     const versions = offsets.findVersions(topic, group);
-    // No message was skipped yet, so commit as usual. Ignore a canary: it has only its initial offset.
+    // No message was skipped yet, so a stable consumer commits as usual. A canary's commit is ignored,
+    // because it is only the canary's initial offset.
     if (versions === undefined) return canaries.versionOf(group, clientId) === 'canary';
     const queue = this.#readingOf(versions).queues.get(queueId);
     const name = clientId ?? findPuller(queue, connection);
@@ -304,7 +303,7 @@ function mustWait(
   );
 }
 
-/** An empty answer. A refusal would not work: a Java client asks the same slave until it succeeds. */
+/** Answers without messages. After a refusal, a Java client would keep asking the same slave. */
 function nothingAt(offset: number): CanaryPull {
   const move = { to: offset, status: 'OFFSET_FOUND_NULL' } as const;
   return { move, pauseMs: PAUSE_MS_MAX, waitMsMax: 0, noteAnswer: () => undefined };

@@ -26,7 +26,6 @@ interface VersionParts {
 }
 
 interface Popping {
-  /** Undefined if the group has no canary. */
   readonly assignment?: Assignment | undefined;
   readonly isOrdered: boolean;
 }

@@ -17,7 +17,7 @@ import type { GroupQueue } from '../offsets/group-queue.ts';
 /** Enough for a former and a new owner of the queue in both versions, plus some departed clients. */
 const READERS_MAX = 8;
 
-/** What one client was given. Each pull replaces it, so a late answer to an earlier pull is ignored. */
+/** What one client was given. Each pull creates a new `Reader`, so late answers are ignored. */
 export interface Reader {
   readonly clientId: string;
   readonly connection: ServerConnection;
@@ -64,7 +64,7 @@ export class PulledQueue {
     return Math.max(committed, this.#versions[version].get(queueId) ?? 0, this.stored.servedFrom);
   };
 
-  /** Notes a pull from `offset`: the client has dropped all that it was given from there on. */
+  /** Notes a pull from `offset`. The client has dropped the messages that it got from `offset` on. */
   beginPull(clientId: string, connection: ServerConnection, offset: number): Reader {
     const former = this.#readers.get(clientId);
     const { stable = 0, canary = 0 } = former?.given ?? {};

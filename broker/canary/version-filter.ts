@@ -12,9 +12,7 @@ import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 
 export interface VersionChoice {
   readonly isForCanary: Evaluate;
-  /** The consumer gets the messages of these versions. */
   readonly versions: readonly ConsumerVersion[];
-  /** The offset before which the messages of a version are consumed. */
   readonly positionOf: (version: ConsumerVersion) => number;
   readonly isOrdered: boolean;
 }
@@ -37,7 +35,7 @@ export class VersionFilter {
     this.#choice = choice;
   }
 
-  /** The filter for a read. Call `limit` after each read. */
+  /** Returns a filter that applies `subscription` first. Call `limit` after each read. */
   after(subscription: RecordFilter | undefined): RecordFilter {
     const accepts = (logOffset: number, size: number, offset: number): boolean =>
       offset < this.#end &&

@@ -65,7 +65,7 @@ type Names =
   | 'UNLOCK_BATCH_MQ';
 
 const SCAN_MS = 10_000;
-/** Small, because checking a member may involve closing its connection. */
+/** Members to check in one turn. It is small, because a check may close a connection. */
 const MEMBERS_A_TURN = 200;
 /** System flag of topics created by clients in unit mode. */
 const UNIT_SUBSCRIPTION = 2;
@@ -150,7 +150,6 @@ function heartbeat(
   const sorted = beat.consumerDataSet.toSorted((one, other) => isNew(one) - isNew(other));
   try {
     const isKnown = sorted.map((data) => join(parts, data, member, how));
-    // Tells the client whether its next heartbeat must contain all subscriptions.
     const mustSendAll = fingerprint === 0 || isKnown.includes(false);
     return { header: { IS_SUPPORT_HEART_BEAT_V2: true, IS_SUB_CHANGE: mustSendAll } };
   } finally {

@@ -7,7 +7,6 @@ export function isRelayed(connection: ServerConnection, groupListenPort: number)
   return connection.isProxied && connection.local.port !== groupListenPort;
 }
 
-/** Counts direct and relayed clients. A client with both kinds of connection counts as direct. */
 export function countPaths(members: Iterable<Member>, groupListenPort: number) {
   const [direct, relayed] = [new Set<string>(), new Set<string>()];
   for (const { clientId, connection } of members) {

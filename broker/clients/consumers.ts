@@ -29,10 +29,7 @@ export interface ConsumerGroup {
   consumeFromWhere: ConsumeFromWhere;
   readonly members: Map<ServerConnection, Member>;
   readonly subscriptions: Map<string, Subscription>;
-  /**
-   * Fingerprint of the last full heartbeat of each connection. A heartbeat without subscriptions
-   * must have the same one.
-   */
+  /** Fingerprint of each connection's last full heartbeat. A brief heartbeat must match it. */
   readonly fingerprints: Map<ServerConnection, number>;
   /** The topics of each member. `subscriptions` has only the topics of the last heartbeat. */
   readonly memberTopics: Map<ServerConnection, readonly string[]>;
@@ -50,7 +47,6 @@ export function topicsOfMembers({
   return topics;
 }
 
-/** The part of a heartbeat about one group. */
 export interface Joining {
   readonly group: string;
   readonly consumeType: ConsumeType;
@@ -62,7 +58,6 @@ export interface Joining {
 
 /** Number of groups without members to remember; beyond that, the oldest are forgotten. */
 const LEFT_MAX = 1000;
-/** Maximum number of topics in `memberTopics` for one member. */
 const MEMBER_TOPICS_MAX = 32;
 
 export class Consumers {
@@ -71,10 +66,7 @@ export class Consumers {
   readonly #joined = new Map<ServerConnection, Set<ConsumerGroup>>();
   readonly #left = new Map<string, ReadonlySet<string>>();
   readonly #onChanged: (group: ConsumerGroup) => void;
-  /**
-   * Increases with every heartbeat and whenever a group loses its last member. A caller that caches
-   * data from this table must read the data again when this number changes.
-   */
+  /** Increases with each heartbeat, and when a group becomes empty. Callers use it to renew caches. */
   changes = 0;
 
   constructor(onChanged: (group: ConsumerGroup) => void) {
@@ -89,10 +81,7 @@ export class Consumers {
     return this.#groups.values();
   }
 
-  /**
-   * Groups without members, with the topics that they had subscribed to, in the order in which they
-   * became empty.
-   */
+  /** The groups that have lost all members, with their last topics. The oldest comes first. */
   left(): ReadonlyMap<string, ReadonlySet<string>> {
     return this.#left;
   }
@@ -208,10 +197,7 @@ export class Consumers {
   }
 }
 
-/**
- * Returns true if the set of topics changed. A newer expression for the same topic replaces the old
- * one, but does not count as a change.
- */
+/** Returns true if the set of topics changed. A newer expression for a topic is no such change. */
 function updateSubscriptions(
   current: Map<string, Subscription>,
   next: readonly Subscription[],

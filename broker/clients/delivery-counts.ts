@@ -26,7 +26,6 @@ export class DeliveryCounts {
   slowestMs = 0;
   readonly #pairs = new Map<string, Map<string, Delivered>>();
   #pairCount = 0;
-  /** Creates tracing spans for the deliveries; undefined if tracing is off. */
   readonly spans: MessageSpans | undefined;
 
   constructor(spans?: MessageSpans) {
@@ -51,7 +50,6 @@ export class DeliveryCounts {
     pair.bytes += bytes;
   }
 
-  /** Like `pulled`, and also creates tracing spans for the messages. */
   pulledFromLog(topic: string, group: string, read: QueueRead, client: Address): void {
     this.pulled(topic, group, read);
     this.spans?.pulled(read, group, client);

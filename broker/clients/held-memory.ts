@@ -17,7 +17,7 @@ const OWN_BYTES = 1_048_576;
 /** A tenant may use up to this many times the amount that is still free. */
 const TENANT_FACTOR = 3;
 
-/** What a tenant uses, or how much of the reserve a connection without a tenant uses. */
+/** The memory that a tenant uses, or the part of the reserve that another connection uses. */
 export interface Share {
   bytes: number;
   count: number;

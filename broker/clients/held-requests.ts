@@ -18,7 +18,6 @@ export abstract class HeldRequest {
   share: Share | undefined = undefined;
 
   abstract get connection(): ClientConnection;
-  /** The memory that the request needs while it is held. */
   abstract get heldBytes(): number;
   /** Answers without further waiting. It is also called when the connection has closed. */
   abstract giveUp(): void;
@@ -47,7 +46,7 @@ export class HeldRequests<T extends HeldRequest> {
   readonly #byConnection = new WeakMap<ClientConnection, Set<T>>();
   #count = 0;
 
-  /** `onReleased` removes a request from whatever would wake it. */
+  /** `onReleased` must remove the request from all lists through which events wake it. */
   constructor(parts: HoldingParts, countMax: () => number, onReleased: (request: T) => void) {
     this.#parts = parts;
     this.#countMax = countMax;

@@ -35,7 +35,6 @@ export class MemberMemory {
     this.#shares = new Shares(parts.bytesMax);
   }
 
-  /** Throws a `Failure` if the heartbeat is too large to be decoded. */
   requireSize(connection: ServerConnection, { length }: Buffer): void {
     const bytesMax = Math.floor(this.#parts.bytesMax / DECODED_FACTOR);
     if (length <= bytesMax) return;
@@ -45,7 +44,7 @@ export class MemberMemory {
   /** Call it after each heartbeat. Throws a `Failure` if this connection loses its registrations. */
   count({ clientId, connection }: Member, heartbeat: Buffer): void {
     const { consumers, producers } = this.#parts;
-    // Counting visits all groups of the connection, so many small heartbeats share one count.
+    // A count visits all groups of the connection, so count only after enough heartbeat bytes.
     const added =
       (this.#uncounted.get(connection) ?? 0) + heartbeat.length * (MEMBER_BYTES / GROUP_TEXT_BYTES);
     const isDue = added >= this.#shares.bytesOf(connection) / 8;

@@ -98,7 +98,7 @@ export class Producers {
     return members && [...members.values()];
   }
 
-  /** The producers of the transaction's owner. Others are not asked, as any user can join a group. */
+  /** The group's producers whose user may get the check of `half`. Any user can join a group. */
   findDeciders(group: string, half: PropertyLookup): readonly Member[] {
     return (this.find(group) ?? []).filter(({ connection }) =>
       this.owners.mayGetCheck(this.#userOf(connection), half),
@@ -130,7 +130,7 @@ export class Producers {
   #takeId({ clientId, connection }: Member): void {
     const { userName } = connection;
     const holders = this.#clients.get(clientId) ?? new Map<string, ServerConnection>();
-    // The former connection of the client may not have ended yet.
+    // Takes over the transaction topics of the client's former connection, which may still be open.
     const [former, key] = [holders.get(userName), `${userName} ${clientId}`];
     if (former === connection) return;
     const topics = former ? this.#transactionTopics.get(former) : this.#leftTopics.get(key);

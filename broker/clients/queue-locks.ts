@@ -21,7 +21,6 @@ const LOCKS_A_TURN = 2000;
 
 interface LockOptions {
   readonly sizeMax: number;
-  /** Whether the lock's owner is a stable or a canary consumer. */
   readonly version: ConsumerVersion;
 }
 
@@ -101,7 +100,6 @@ export class QueueLocks {
     return [...held.values()];
   }
 
-  /** Frees the locks that `owner` has as a consumer of these versions. */
   unlock(
     group: string,
     queues: readonly MessageQueue[],
@@ -192,7 +190,7 @@ export class QueueLocks {
         }
         if (++visited % LOCKS_A_TURN === 0) await endOfTurn(this.#clock);
       }
-      // Look the table up again, because it may have been replaced during a pause.
+      // Look up the group's locks again, because the map may have been replaced between turns.
       if (this.#groups.get(group)?.size === 0) this.#groups.delete(group);
     }
   }

@@ -24,13 +24,11 @@ export type WantedGroup = Pick<SubscriptionGroupConfig, 'groupName' | 'retryQueu
 
 export class SubscriptionGroups {
   readonly #wallMs: () => number;
-  /** Whether the group may be created by its first use. */
   readonly mayCreate: (group: string) => boolean;
   readonly #limit: TableLimit;
   readonly #groups = new Map<string, SubscriptionGroupConfig>();
   readonly #forbidden = new Map<string, Map<string, number>>();
   #version: DataVersion = noVersion;
-  /** Whether there are changes that `subscriptionGroup.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<SubscriptionGroupConfig>;
   /** Hooks that `limits/` sets. The first two throw a `Failure` if a tenant's limit is exceeded. */
@@ -116,7 +114,6 @@ export class SubscriptionGroups {
     });
   }
 
-  /** The groups with settings or with forbidden topics. */
   *keys(): Generator<string> {
     yield* this.#groups.keys();
     for (const group of this.#forbidden.keys()) if (!this.#groups.has(group)) yield group;

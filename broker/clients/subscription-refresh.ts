@@ -17,7 +17,7 @@ import { findClientId, joiningOfProperties, subscriptionsOf } from './heartbeat.
 import type { MemberMemory } from './member-memory.ts';
 import type { SubscriptionGroups } from './subscription-groups.ts';
 
-/** How long an answer may take, and the pause after a question that did not help. */
+/** Timeout of the request to a consumer, and the pause after a request that added nothing. */
 const ASK_MS = 3000;
 /** How long a pull waits for the answer. */
 const WAIT_MS = 1000;
@@ -47,7 +47,7 @@ export class SubscriptionRefresh {
     this.#parts = parts;
   }
 
-  /** Asks only if the connection is not a member. Its pull may rely on another's subscription. */
+  /** Calls `ask` if the connection is not a member. Its pulls may use another member's subscription. */
   askIfStranger(reading: Reading, connection: ServerConnection): void {
     const members = this.#parts.consumers.find(reading.group)?.members;
     if (members?.has(connection) === false) void this.ask(reading, connection);

@@ -51,7 +51,6 @@ export function filterOf({ codes }: Subscription): ((tagsHash: number) => boolea
   return codes.size === 0 ? undefined : (tagsHash) => codes.has(tagsHash);
 }
 
-/** The subscription in the format for tools. */
 export function subscriptionData(subscription: Subscription): SubscriptionData {
   const { topic, expression, expressionType, version, tags, codes } = subscription;
   return {

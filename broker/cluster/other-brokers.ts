@@ -37,7 +37,7 @@ export class OtherBrokers {
     this.#nameServers = nameServers;
   }
 
-  /** Sends a request about `topic` to a broker that has it. Throws the `Failure` that it answers. */
+  /** Sends a request about `topic` to the broker `brokerName`. Throws a `Failure` if it refuses. */
   async ask<Q, A>(
     { brokerName, topic }: { readonly brokerName: string; readonly topic: string },
     row: TypedRow<Q, A>,
@@ -71,7 +71,7 @@ export class OtherBrokers {
     return this.#firstIn(topic, (route) => route);
   }
 
-  /** The other brokers of a group that any name server knows; undefined if there is none. */
+  /** Asks the name servers for the other brokers of a group. Undefined if none knows any. */
   async findMembers(
     header: { readonly brokerName: string; readonly clusterName: string },
     ownId: number,

@@ -68,7 +68,6 @@ export interface PartsOptions extends CorePorts {
   readonly version?: string | undefined;
 }
 
-/** Opens the store and loads the saved tables. */
 export async function openParts(runtime: Runtime, config: BrokerConfig, options: PartsOptions) {
   const { clock, disk } = runtime;
   const { registry, schedule } = options;
@@ -219,7 +218,6 @@ function createUserSharing({ runtime, config, store }: Base, core: Core): UserSh
   });
 }
 
-/** The parts that count, share and show what tenants use. */
 function createTenantUse(base: Base, core: Core, transactions: Transactions) {
   const { runtime, config, store, metrics } = base;
   const { accounts, connections, delays, tableLimits, topics, users } = core.tables;
@@ -459,7 +457,10 @@ function createCanaryPulls({ config, runtime, store }: Base, core: Core, polling
   return pulls;
 }
 
-/** Keeps the log that these tables still need. Tables that delay answers register themselves. */
+/**
+ * Makes the store keep the log files that delayed messages, timed messages and replicas still need.
+ * Tables that delay answers register themselves.
+ */
 function keepLogFor(store: MessageStore, { group, logTables }: Core, delivery: Delivery): void {
   logTables.add('delayed messages', delivery.delayService);
   if (delivery.timers !== undefined) logTables.add('timed messages', delivery.timers);

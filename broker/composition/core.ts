@@ -70,7 +70,6 @@ export interface Storing {
   readonly shares: FairShares;
 }
 
-/** The shared parts that the request handlers depend on. */
 export interface Core {
   readonly tables: Tables;
   readonly group: ReplicaGroup;
@@ -219,7 +218,8 @@ function createStoring(
   const takeSafeEnd = (): number => replication.takeSafeEnd();
   const sendPath = new SendPath({ store, intake, takeSafeEnd, schedule });
   sendPath.on('afterWrite', () => metadata.settle());
-  // Send to the replicas first, so that they work while we answer, and report by the next turn.
+  // Send to the replicas first, so that they work while this broker answers its clients. Their
+  // acknowledgements can then arrive by the next turn.
   sendPath.on('afterRelease', () => {
     if (intake.waiting > 0) replication.replicas.send();
   });
@@ -233,7 +233,6 @@ function createSpans({ runtime, config, metrics }: Pick<Base, 'runtime' | 'confi
   return new MessageSpans(runtime.clock, spans);
 }
 
-/** How this broker names itself to an OpenTelemetry collector. */
 export function sourceOf(config: BrokerConfig): Source {
   const instance = `${config.brokerName}@${formatAddress(addressOf(config))}`;
   return { role: 'broker', cluster: config.brokerClusterName, instance };
@@ -288,7 +287,6 @@ export function storeHostOf({ storeHostAddress, listenPort }: BrokerConfig): Hos
   return { address: parseIp(storeHostAddress), port: listenPort };
 }
 
-/** Encodes an address: four or sixteen bytes for the host, four for the port. */
 function hostBytes({ address, port }: Host): Buffer {
   const bytes = Buffer.alloc(address.length + 4);
   address.copy(bytes);

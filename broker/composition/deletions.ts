@@ -35,7 +35,7 @@ export function dropTopic(parts: BrokerParts, name: string): void {
 function forgetInTables(parts: BrokerParts, { name, stored }: Topic): void {
   const { delivered, metrics, statistics } = parts;
   const { modes, offsets } = parts.tables;
-  // Wake the pulls that wait for its queues, so that they learn of the deletion.
+  // Wake the pulls that wait for the topic's queues, so that they learn of the deletion.
   for (const queue of stored.openQueues()) parts.pulling.polling.onArrival(queue);
   offsets.forgetTopic(name);
   delivered.forgetTopic(name);
@@ -44,7 +44,7 @@ function forgetInTables(parts: BrokerParts, { name, stored }: Topic): void {
   modes.forgetTopic(name);
 }
 
-/** A group that keeps its offsets also keeps its unacknowledged messages, in case it comes back. */
+/** If `withOffsets` is false, the group also keeps its unacknowledged messages, in case it returns. */
 export async function forgetGroup(
   parts: BrokerParts,
   name: string,
@@ -91,11 +91,12 @@ function removePopRetries(parts: BrokerParts, group: string, topic: string): voi
   const ambiguous = popRetryTopicV1(group, topic);
   for (const name of [popRetryTopic(group, topic), ambiguous]) {
     const retries = topics.find(name);
-    // If the name contains `_`, the retry topic of another group may have the same name.
+    // If a name contains `_`, the retry topic of another group may have the same name.
     const isShared =
       offsets.hasOthers(name, group) ||
       (name === ambiguous && groups.peek(`${group}_${topic}`) !== undefined);
-    // If its only owner is gone, a pulling group with the matching name could read the topic.
+    // Remove the topic if this group is its only owner. Otherwise a pulling group whose retry topic has
+    // the same name could read the messages.
     const wouldLeak = parts.config.authorizationEnabled && retryOwners.isOnlyOwner(name, group);
     if (retries === undefined || (isShared && !wouldLeak)) continue;
     topics.remove(name);

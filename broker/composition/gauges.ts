@@ -58,7 +58,7 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
 
 type Out = Pick<Delivered, 'topic' | 'group' | 'messages' | 'bytes'>;
 
-/** RocketMQ's other request queues. This broker has none: it handles each request as it comes. */
+/** RocketMQ's other request queues. Gantry handles these requests at once, so it reports 0. */
 const withoutQueue = [
   'ack',
   'admin',
@@ -90,9 +90,7 @@ function observeTables(parts: BrokerParts): void {
 }
 
 function observeTraffic({ metrics, delivered, storing: { sent: counts } }: BrokerParts): void {
-  /**
-   * The counts of sends come from the histograms of sizes, so that each message is counted once.
-   */
+  /** Reads the counts of sends from the size histograms, so that each message is counted only once. */
   const sent = (value: (sizes: HistogramSeries) => number) =>
     function* () {
       for (const { labels, series } of metrics.rocketmq_message_size.read()) {
@@ -170,7 +168,6 @@ function observeLag(parts: BrokerParts): void {
         else yield found === undefined ? undefined : { labels: lag.labels, value: found };
       }
     };
-  /** Metrics about delivery are shown only for groups with members. */
   const delivery = (value: (lag: Lag) => number | undefined) =>
     shown((lag) => (lag.hasMembers ? value(lag) : undefined));
   const liteLags = new LiteLags(parts.light.lite);

@@ -13,7 +13,7 @@ import type { Base, Core } from './core.ts';
 
 type AllHandlers = Handlers<typeof brokerRequests>;
 
-/** Call it after the metadata journal was given to the role: a new master needs its tables first. */
+/** Call it after `role.whileMaster` was called for the journal: light queues need its tables. */
 export async function openLight(
   { runtime, store, schedule }: Base,
   { tables, group, storing, logTables, journal, lostOffsets }: Core,
@@ -60,7 +60,7 @@ export async function openLight(
   return light;
 }
 
-/** Adds the requests of light queues, and takes over the `ordinary` requests that name one. */
+/** Adds the handlers for light queues, and intercepts `ordinary` requests that name a light queue. */
 export function withLightQueues(
   light: LightService,
   otherBrokers: OtherBrokers,

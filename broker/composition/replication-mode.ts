@@ -9,10 +9,9 @@ import { LOG_KINDS } from '../replication/log-kinds.ts';
 import { Replication, type ReplicationParts } from '../replication/replication.ts';
 import type { Site } from '../site/site.ts';
 
-/** Longer than the group's address keeps its connections to a former master. */
+/** How long `role.isNew` is true. The group address drops connections to a former master sooner. */
 const NEW_ROLE_MS = 300;
 
-/** This broker's role and replication within its broker group. */
 export interface ReplicaGroup {
   readonly role: BrokerRole;
   readonly replication: Replication;
@@ -43,7 +42,6 @@ export function openGroup(given: Omit<ReplicationParts, 'logKind' | 'role'>): Re
       },
       Kind,
     );
-  // The store accepts messages only while this broker is the master.
   store.fence(true);
   role.onChange(() => store.fence(!role.isMaster));
   if (mode === 'configured') {

@@ -387,7 +387,7 @@ export function takeOverSettings(
   followSettings(parts, registration, Object.keys(changes));
 }
 
-/** Applies changed settings. Most settings are read on each use; only these few must be passed on. */
+/** Applies changed settings to the parts that cache them. Most settings are read on each use. */
 function followSettings(
   { config, sending, store, storing, tables }: BrokerParts,
   registration: Registration,

@@ -19,7 +19,6 @@ import { observe } from './gauges.ts';
 const ANSWERS_WAIT_MS = 1000;
 const ANSWERS_POLL_MS = 2;
 
-/** How clients find and reach the broker. */
 export interface Endpoints {
   readonly server: RemotingServer;
   readonly groupPort: GroupPort | undefined;
@@ -52,7 +51,8 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     timerFiles: { after: ['journal'], start: () => timers?.open(), stop: () => timers?.close() },
     logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
     statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
-    // The server stops first, so that no request changes a saved table or uses a closed client.
+    // The server stops before these two, so that no request changes a saved table or uses a closed
+    // client.
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
@@ -98,7 +98,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       start: () => void (clientSweep = watchClients(parts.clients)),
       stop: () => clientSweep?.cancel(),
     },
-    // When it stops, new messages are refused. Waiting pops are refused too when `pop` wakes them.
+    // Once `admission` stops, new messages are refused, and so are waiting pops when `pop` wakes them.
     admission: {
       after: ['pop', 'longPolling', 'transactions', 'timerDelivery', 'delayLevels', 'clientSweep'],
       stop: () => admission.stop(),
@@ -150,7 +150,6 @@ async function waitForAnswers(parts: BrokerParts): Promise<void> {
   while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_POLL_MS);
 }
 
-/** A master lets another broker take over, if there is one. */
 async function handOver({ group: { replication, role }, runtime }: BrokerParts): Promise<void> {
   const { isElected, isStandingBy } = replication.core;
   if (!isStandingBy && !(isElected && role.isMaster)) return;

@@ -17,13 +17,12 @@ export class DelayProgress {
   #version: DataVersion = noVersion;
   /** Progress by level, according to the log. */
   readonly #delivered: Offsets = new Map();
-  /** On a master: progress by level, including the copies that are not safe yet. */
+  /** On a master: progress by level, including delivered copies that the log may still lose. */
   readonly #appended: Offsets = new Map();
   #hasMoved = false;
-  /** The progress when the log ended at `logEnd`. It may be saved once the log is on disk that far. */
+  /** The progress at the time when the log ended at `logEnd`. It waits until that offset is safe. */
   #settling: { readonly offsets: Offsets; readonly logEnd: number } | undefined;
   #settled: Offsets = new Map();
-  /** Whether there is progress that `delayOffset.json` does not have yet. */
   isUnsaved = false;
   /** Keys are levels. */
   readonly changes = new Changes();
@@ -32,7 +31,6 @@ export class DelayProgress {
     this.#wallMs = wallMs;
   }
 
-  /** The levels with delivered messages. */
   levels(): Iterable<number> {
     return this.#delivered.keys();
   }
@@ -59,12 +57,10 @@ export class DelayProgress {
     return this.#appended.get(Number(level)) ?? this.next(Number(level));
   }
 
-  /** The levels for which `entryOf` is not 0. */
   keys(): string[] {
     return Array.from(new Set([...this.#delivered.keys(), ...this.#appended.keys()]), String);
   }
 
-  /** Sets a level's progress from a record of the journal. */
   setEntry(level: string, offset = 0): void {
     this.#appended.delete(Number(level));
     this.move(Number(level), offset);

@@ -5,7 +5,6 @@ import { DelayedQueue, type DelayedQueueParts } from './delayed-queue.ts';
 
 export class DelayService {
   readonly #parts: DelayedQueueParts;
-  /** The levels that have or had messages. */
   readonly #queues = new Map<number, DelayedQueue>();
   #isRunning = false;
 

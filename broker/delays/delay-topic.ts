@@ -22,7 +22,7 @@ export interface Destination {
   readonly properties: Buffer;
 }
 
-/** The first offset from `from` on whose message may be in the log. Check `isIntact` before a skip. */
+/** The first offset from `from` on that may have a message. Check `isIntact` before skipping it. */
 export function firstWaiting(store: LogStore, queue: ConsumeQueue, from: number): number {
   // A damaged entry can make `minOffset` too high by one, which would hide a message.
   const hidden = queue.minOffset - 1;

@@ -63,11 +63,9 @@ export class DelayedQueue {
   readonly #entry = new QueueEntries();
   readonly #reader: MessageReader;
   readonly #ifLoaded: LoadingReader;
-  /** Offset of the next message to deliver. */
   #next: number;
   /** Number of copies that the log has not confirmed yet. */
   #open = 0;
-  /** The time at which the current turn began. */
   #nowMs = 0;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -157,7 +155,7 @@ export class DelayedQueue {
     );
   }
 
-  /** Catches bugs and returns undefined. Otherwise the message would crash each new master in turn. */
+  /** Logs a bug and returns undefined. Otherwise the message would crash each new master in turn. */
   #attempt(offset: number, logOffset: number, route: Route): number | undefined {
     try {
       return this.#copy(offset, logOffset, route);
@@ -218,7 +216,7 @@ export class DelayedQueue {
     );
   }
 
-  /** Also returns undefined if a damaged entry leads to another message. */
+  /** Undefined if the record is missing, or if a damaged entry points to another message. */
   #find(offset: number, logOffset: number): RecordView | undefined {
     const message = this.#reader.find(logOffset);
     const isIts = message?.queueOffset === offset && message.queueId === this.#level - 1;
@@ -273,7 +271,6 @@ export class DelayedQueue {
     else if (!isLost) this.#parts.progress.move(this.#level, offset + 1);
   }
 
-  /** Undefined if the message does not name its real topic. */
   readonly #destinationOf: Route = (properties) => {
     const { topics } = this.#parts;
     const real = findRealQueue(properties);

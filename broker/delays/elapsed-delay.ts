@@ -19,10 +19,7 @@ export class ElapsedDelay {
     this.#noted.atMs = clock.monotonicMs();
   }
 
-  /**
-   * Whether the message at `offset` has waited for its full delay. `queueEnd` is the current end of
-   * the queue.
-   */
+  /** Whether the message at `offset` has waited for its full delay. */
   hasPassed(offset: number, queueEnd: number): boolean {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#noted.atMs >= this.#delayMs()) {

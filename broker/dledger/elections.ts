@@ -21,7 +21,10 @@ const ELECTION_TICKS = 40;
 const HEARTBEAT_TICKS = 4;
 /** After this long without a master, the broker logs what the group waits for. */
 const WARN_TICKS = 5 * ELECTION_TICKS;
-/** After this time a broker may lead without its snapshot, to replace a master that cannot send it. */
+/**
+ * After this many ticks, a broker may lead although it lacks the snapshot of the metadata. So it can
+ * replace a master that cannot send the snapshot.
+ */
 const INSTALL_TICKS_MAX = 2 * ELECTION_TICKS;
 /** The first term of a new group is the number of seconds since this time. Epochs have 31 bits. */
 const TERMS_BEGIN_MS = Date.UTC(2020, 0);
@@ -43,7 +46,7 @@ export class DledgerElections implements Elections {
   readonly #unsaved: SampledWarning;
   readonly #noMaster: SampledWarning;
   readonly #tickMs: number;
-  /** Whether the config file says slave. Saved here, because elections overwrite that setting. */
+  /** Whether the config file says `SLAVE`. It is kept here, as elections overwrite `brokerRole`. */
   readonly #wasSlave: boolean;
   #isStarted = false;
   /** Until this time, this broker becomes the master only if no other broker does. */
@@ -121,7 +124,8 @@ export class DledgerElections implements Elections {
   async elect(successor?: number): Promise<ElectionResult> {
     const { clock } = this.#replication.runtime;
     const id = this.#members.find(({ brokerId }) => brokerId === successor)?.id;
-    // Stand back for a while. Otherwise this broker could win again, above all if it is preferred.
+    // If no successor is named, avoid leading for a while. Otherwise this broker could be elected
+    // again, especially if it is the preferred leader.
     if (id === undefined) this.#standsBackUntilMs = clock.monotonicMs() + STAND_BACK_MS;
     this.#run(() => this.#raft.stepDown(id));
     // Wait for the new leader. It may need this broker's vote, even if this broker is about to stop.
@@ -145,7 +149,8 @@ export class DledgerElections implements Elections {
     const vote = this.#file.load(this.#position.lastTerm);
     // The store is new, or may replace a lost one.
     if (vote.isBehind === true) state.noteLack('lost');
-    // These notes are not needed, because the terms show which records came from the group.
+    // Clear `exit` and `lone`. Raft does not need them: the terms show which records came from the
+    // group.
     state.note({ exit: undefined, lone: undefined });
     return vote;
   }
@@ -178,7 +183,8 @@ export class DledgerElections implements Elections {
     const { appendedEnd } = this.#replication.store;
     const last = appendedEnd === 0 ? undefined : this.#replication.epochs.at(appendedEnd - 1);
     const lastTerm = last?.epoch ?? PLAIN_EPOCH;
-    // If logs from before Raft tie, the old master wins: a slave may lack old files and new tables.
+    // If logs from before Raft have equal length, the old master wins: a slave may lack old files and
+    // new tables.
     const losesTie = this.#wasSlave && lastTerm === PLAIN_EPOCH && appendedEnd > 0;
     return { lastIndex: appendedEnd - Number(losesTie), lastTerm };
   }

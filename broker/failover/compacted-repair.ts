@@ -12,7 +12,7 @@ import { askForRecord } from './record-source.ts';
 
 /** About one attempt a second. Readers stop waiting for a silent broker after this many attempts. */
 const ATTEMPTS_MAX = 60;
-/** The pause between attempts after `ATTEMPTS_MAX`. */
+/** The pause between attempts while no reader waits. */
 const PAUSE_MS = 60_000;
 const NO_COPY =
   'No other broker has given the messages that a compacted queue lacks: consumers skip them. Start a broker that has them, or send the keys again';
@@ -73,7 +73,7 @@ async function copyFrom(replication: Replication, address: string): Promise<void
   const body = await askForRecord(replication, address, offset);
   source.requireWanted();
   if (store.rawLog.copyForRepair(offset)?.equals(body) !== true) return;
-  // Skip a queue that the other broker compacted based on messages that a failover has discarded.
+  // Skip a queue if the other broker's compaction relied on messages that a failover has discarded.
   const queues = offer.queues.filter(
     ({ queueId, reliedEnd, topic }) =>
       store.compaction.has(topic) && reliedEnd <= store.topic(topic).queue(queueId).nextOffset,

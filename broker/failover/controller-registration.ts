@@ -18,7 +18,7 @@ import type { Site } from '../site/site.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 
-/** If the id is in use for this many heartbeat timeouts, another broker has it, not our old process. */
+/** If the id stays in use for this many heartbeat timeouts, it belongs to another broker. */
 const CONFLICT_TIMEOUTS = 3;
 /** Refusals which mean that the controllers lost their state, or removed this broker from the group. */
 const UNKNOWN = [
@@ -104,7 +104,6 @@ export class ControllerRegistration {
     };
   }
 
-  /** Whether the state names this process as the master. */
   isElected({ masterBrokerId, masterStartId = this.#startId }: GroupState): boolean {
     return masterBrokerId === this.#replication.ownId && masterStartId === this.#startId;
   }
@@ -151,7 +150,7 @@ export class ControllerRegistration {
     return answer.header.generation ?? 0;
   }
 
-  /** `onlyNews` sends only if something changed. Use it often, so that elections need not wait. */
+  /** With `onlyNews`, sends only after a change. Call that often, so that elections need not wait. */
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;
     const epochs = `${core.epoch} ${this.#set.epoch} ${this.#site.minEpoch}`;
@@ -171,7 +170,8 @@ export class ControllerRegistration {
   /** Saves the largest size that the SyncStateSet ever had, capped at the current number of brokers. */
   #noteGroupSize(inSyncCount: number, replicaCount?: number): void {
     const { requiredCopies, state } = this.#replication;
-    // The count is missing if controllers are old, or have no history and do not know all brokers.
+    // `replicaCount` is missing if the controllers are old, or have no history and do not know all
+    // brokers.
     if (replicaCount === undefined || inSyncCount < Math.max(1, requiredCopies)) return;
     const groupSize = Math.min(Math.max(state.saved.groupSize ?? 0, inSyncCount), replicaCount);
     state.note({ groupSize });

@@ -21,7 +21,7 @@ export const UNSURE_MS = 5000;
 
 interface Route {
   readonly address: string;
-  /** Absent if the address is that of the leader. */
+  /** Set if `address` is a controller that relays requests to the leader. */
   readonly remark?: typeof FOR_LEADER;
 }
 
@@ -32,7 +32,6 @@ export class Controllers {
   #route: Route | undefined;
   /** The controllers that have failed to answer since the last direct answer from the leader. */
   readonly #failed = new Set<string>();
-  /** For each controller, whether its last answer said that it can fence brokers. */
   readonly #canFence = new Map<string, boolean>();
 
   /**
@@ -74,8 +73,8 @@ export class Controllers {
     for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
-        // Assume that a controller which is down can fence, so that it does not slow sends. If it is
-        // too old, the replicas warn it (`lag-warning.ts`).
+        // If a controller has never answered, assume that it can fence, so that it does not slow sends.
+        // If it is too old, the replicas warn it (`lag-warning.ts`).
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }
@@ -102,7 +101,7 @@ export class Controllers {
     }
   }
 
-  /** Asks all controllers who leads, and uses the first usable answer. An isolated one gives none. */
+  /** Asks all controllers for the leader, and uses the first usable answer. Isolated ones give none. */
   async #findRoute(): Promise<Route> {
     const answers = this.#config.controllerAddr.map(async (controller): Promise<Route> => {
       const address = formatAddress(controller);

@@ -56,13 +56,12 @@ export class ControllerElections implements Elections {
   readonly #registration: ControllerRegistration;
   /** The last epoch in which this broker was elected while too few brokers had free disk space. */
   #fullEpoch: number | undefined;
-  /** The other brokers of the group, cached since this broker's election in case controllers go down. */
+  /** The other brokers of the group. A master caches them, in case the controllers go down. */
   #others: Others;
   #ignoredEpoch = -1;
   /** True if this broker had a role when the controllers forgot it, and has no new role yet. */
   #isDetached = false;
   #isSyncing = false;
-  /** The last warning that was logged about the controllers; undefined once the problem is gone. */
   #warning: string | undefined;
   /** The replicas that a name server lists. A master asks for them only if it is not listed itself. */
   #listed: readonly number[] = [];
@@ -173,7 +172,7 @@ export class ControllerElections implements Elections {
     return this.#replication.ownId === chosen;
   }
 
-  /** Whether `masterEpoch` is older than this broker's epoch, or than one that others may know. */
+  /** Whether `masterEpoch` is below this broker's epoch, or below its log's last shared epoch. */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
     const { core, epochs, hasRole, runtime, state } = this.#replication;
     const sharedEpoch = (state.formerRank ?? epochs.last)?.epoch ?? -1;
@@ -187,7 +186,7 @@ export class ControllerElections implements Elections {
     return true;
   }
 
-  /** Becomes master. If the disk refuses, this is tried again with the controllers' next state. */
+  /** Becomes master. If the disk is full, this is tried again with the controllers' next state. */
   #win(state: GroupState): void {
     const { masterEpoch } = state;
     const mayUseReserve = this.#fullEpoch === masterEpoch;
@@ -297,7 +296,7 @@ export class ControllerElections implements Elections {
     runtime.clock.after(REGISTER_RETRY_MS, () => this.#sync());
   }
 
-  /** Checks whether the master answers. It may be reachable even if no controller is. */
+  /** Checks whether the master answers. The master may be reachable even if no controller is. */
   async #probe(master: Address | undefined): Promise<void> {
     const hasElectors = (): boolean => this.contact === 'electors';
     if (hasElectors()) this.contact = 'master';

@@ -44,14 +44,13 @@ export interface GroupPortParts extends Pick<Runtime, 'clock' | 'network'> {
   readonly noteRefusal: NoteRefusal;
 }
 
-/** The connection of a client, and the connection that leads on to the master. */
 interface Relay {
   readonly remote: Address;
   /** Always 0, because closing idle connections is left to the master. */
   readonly quietSweeps: 0;
   readonly client: Connection;
   master?: Connection | undefined;
-  /** The value of the election counter when the relay last tried to reach the master. */
+  /** The value of `GroupPort.#elections` when the relay last tried to reach the master. */
   elections: number;
 }
 
@@ -167,7 +166,7 @@ export class GroupPort {
     return undefined;
   }
 
-  /** The event handlers for `from`, which is paused while `to` has unsent bytes. */
+  /** The event handlers for the connection `from`, which is paused while `to` has unsent bytes. */
   #forward(relay: Relay, from: 'client' | 'master', to: typeof from): ConnectionEvents {
     return {
       onData(bytes) {

@@ -5,7 +5,7 @@
 import type { Timer } from '../../runtime/mod.ts';
 import type { Replication } from '../replication/replication.ts';
 
-/** Time in which the master also hears from these controllers, and begins to wait for all members. */
+/** Within this time, the master also learns of the rollback, and begins to wait for all members. */
 const MASTER_LEARNS_MS = 2000;
 
 interface Told {

@@ -17,13 +17,14 @@ export function recordSource(
   findPrimarySite: () => string | undefined = () => undefined,
 ): RecordSource {
   const { elections, isStopped, runtime } = replication;
-  // With Raft, a slave may know no other broker than its master.
+  // With Raft, two answers are enough, because a slave may know no broker other than its master.
   const answersMax = elections.term === undefined ? Number.POSITIVE_INFINITY : 2;
   return async (wanted) => {
     for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
       const result = await askAll(replication, wanted);
       if (Buffer.isBuffer(result)) return result;
-      // If too few brokers answer for the group to take messages anyway, keep trying without a limit.
+      // If too few brokers answer, the group cannot take messages anyway. So keep trying without a
+      // limit.
       if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
       if (result.away > 0 && ++attempts < ATTEMPTS_MAX) continue;
       const primary = findPrimarySite();
@@ -66,7 +67,7 @@ async function askOne(replication: Replication, address: string, wanted: WantedR
   return undefined;
 }
 
-/** Fetches a record from a broker. The result is empty unless it has the same epoch at `offset`. */
+/** Fetches a record. The result is empty unless the other broker has the same epoch at `offset`. */
 export async function askForRecord({ client, epochAt }: Replication, from: string, offset: number) {
   const { epoch = -1, start: epochStart = -1 } = epochAt(offset) ?? {};
   const header = { offset, epoch, epochStart };

@@ -20,7 +20,7 @@ import type { Users } from '../users/users.ts';
 
 type Table = typeof brokerRequests;
 
-/** No `GO_AWAY` within this time. A second one would make a Java client fail its open requests. */
+/** Minimum time between two `GO_AWAY`s. A second one makes a Java client fail its open requests. */
 const REPEAT_MS = 1000;
 /**
  * How long the connection's input is held back before and after `GO_AWAY`, so that the client's senders
@@ -30,11 +30,11 @@ const REPEAT_MS = 1000;
 const QUIET = { beforeMs: 20, afterMs: 10 };
 /**
  * Waiting pulls and pops are answered after this time, so that they move to the new connection. By then
- * the held-back input has been read. They must not stay: if the old connection breaks, a Java client
- * does not fail its requests, so a pull would wait 30 seconds for its timeout.
+ * the held-back input has been read. They must not stay on the old connection: if it breaks, a Java
+ * client does not fail its requests, so a pull would wait 30 seconds for its timeout.
  */
 const RELEASE_MS = 60;
-/** How long a check of the group is valid, and how long a heartbeat waits for one. */
+/** How long a result of `#isGroupWhole` is valid, and how long a heartbeat waits for a result. */
 const CHECK = { validMs: 250, waitMs: 200 };
 /** Limits the table of redirect attempts. When it is full, the oldest entry is dropped. */
 const COUNTED_MAX = { clients: 10_000, idLength: 255 };
@@ -49,7 +49,6 @@ export interface RedirectParts {
   readonly producers: Producers;
   /** Whether the server can take more connections than its clients need. */
   readonly hasRoom: () => boolean;
-  /** Answers the pulls and pops that wait on the connection. */
   readonly releasePolls: (connection: ServerConnection) => void;
 }
 
@@ -138,7 +137,7 @@ class Redirects {
     return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;
   }
 
-  /** Whether this is a connection's first heartbeat, or comes soon after the first or a redirect. */
+  /** True for a connection's first heartbeat, and for `REPEAT_MS` after each possible redirect. */
   #mayBeRepeated(connection: ServerConnection): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     const dueFromMs = this.#dueFromMs.get(connection);

@@ -28,7 +28,7 @@ interface Owner {
 }
 
 export class SyncStateSet implements Quorum {
-  /** The members, as the controllers last reported them. */
+  /** The members of the set, as the controllers last reported them. */
   electable: readonly number[] = [];
   /** Increases with each change of the members. */
   epoch = -1;
@@ -39,7 +39,7 @@ export class SyncStateSet implements Quorum {
   #proposed: readonly Rule[] = [];
   #wanted: Rule = { voters: [], votes: 0 };
   #hasEligibleReplicas = false;
-  /** As the controllers last reported them; undefined if the controllers do not know these fields. */
+  /** The values that the controllers last reported; undefined if they do not know these fields. */
   #announced: Pick<GroupState, 'laggingMax' | 'requiredCopies'> = {};
   /** How many members may lag, as far as the controllers are certain to know. */
   #laggingMax = 0;
@@ -95,7 +95,7 @@ export class SyncStateSet implements Quorum {
     this.#take(known);
   }
 
-  /** Takes the state that a controller reports while this broker stays master, unless it is outdated. */
+  /** Applies a state that a controller reports while this broker stays master. Ignores an old state. */
   follow(known: GroupState): void {
     const { log } = this.#replication.runtime;
     if (known.syncStateSetEpoch > this.epoch) {
@@ -112,7 +112,7 @@ export class SyncStateSet implements Quorum {
     this.#replication.step({ kind: 'quorumChanged' });
   }
 
-  /** Resolves a proposal with an unknown result, by a state that was requested at `askedMs`. */
+  /** If a proposal's result is unknown, decides it from a state that was requested at `askedMs`. */
   settle(askedMs: number, syncStateSetEpoch: number): void {
     // A proposal in flight may take effect after this answer, so the answer settles nothing.
     if (this.#isProposing || askedMs < (this.#unsureUntilMs ?? Number.POSITIVE_INFINITY)) return;
@@ -127,7 +127,8 @@ export class SyncStateSet implements Quorum {
     const wanted = this.#ruleFor([...members, ...joining]);
     if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
     if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
-    // Replicas do not wait for a sync. So keep the former master eligible until this log is synced.
+    // Replicas do not wait for a sync. So propose nothing until the inherited log is synced here. The
+    // former master stays eligible until then.
     if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
     const ready = [wanted, this.#ruleFor(members)].find((rule) => this.#isMet(rule));
     if (ready !== undefined && this.#isNew(ready)) this.#begin(ready);

@@ -25,7 +25,6 @@ export interface Duplicate {
   /** The properties of the request, which all messages of a batch share. */
   readonly properties: Properties;
   readonly isBatch: boolean;
-  /** Extra header fields for the answer. */
   readonly more?: Readonly<Record<string, string>> | false;
 }
 

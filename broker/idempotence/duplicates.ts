@@ -33,7 +33,6 @@ export interface SentMessage {
   readonly properties: Properties;
 }
 
-/** A message or a batch on its way into the log. */
 export interface Sending {
   readonly topic: Topic;
   /** Differs from `topic` if the message has to wait in another topic first. */
@@ -136,7 +135,8 @@ function refuseDuringRepair(): never {
 
 /**
  * Whether this send is checked for duplicates. A received message that a consumer publishes again (it
- * has the property REGION) is not checked. Nor is a half message, because all its copies end together.
+ * has the property REGION) is not checked. Nor is a half message, because one commit or rollback ends
+ * all its copies.
  */
 function isWanted({ topic, storedIn, messages }: Sending): boolean {
   if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return false;

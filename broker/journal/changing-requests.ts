@@ -20,9 +20,10 @@ type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
 type Handler = (request: never) => unknown;
 
 /**
+ * The kinds of change:
  * - `admin`: like a send, it is refused while too few replicas are in sync.
- * - `lock`: only the master of a group with elections may grant one.
- * - `commit`: any broker takes it, so that a group can go on from there if that broker is elected.
+ * - `lock`: in a group with elections, only the master may grant a lock.
+ * - `commit`: any broker accepts it, so that consumers can continue there if that broker is elected.
  */
 type Kind = 'admin' | 'lock' | 'commit';
 const changes: { readonly [N in keyof BrokerHandlers]: Kind } = {
@@ -99,7 +100,7 @@ function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => u
   return answer instanceof Promise ? answer.then(save) : save(answer);
 }
 
-/** Waits for a checkpoint. Without a journal, a crash could bring the deleted messages back. */
+/** Waits for a checkpoint. If there is no journal, a crash could bring the deleted messages back. */
 async function answerWhenRemoved({ clock, store }: SafeAnswerParts, run: () => unknown) {
   const answer = await run();
   if (!(await staysTrue(clock, CHECKPOINT_WAIT_MS, () => store.hasUnsafeRemovals))) return answer;
@@ -151,7 +152,8 @@ function findRefusal(parts: SafeAnswerParts, kind: Kind): string | undefined {
   if (!role.isMaster) return 'this broker is a slave, ask its master';
   // Refuse to renew a lock: a new master may let it expire and give it to another consumer.
   if (kind === 'lock' && mayBeDeposed()) return 'this broker is cut off from its group';
-  // Refuse locks on an empty, lone master. It may lead only because the controllers lost their data.
+  // Refuse locks if the log is empty and too few replicas are in sync. This broker may be master only
+  // because the controllers lost their data.
   if (kind === 'lock') return store.writtenEnd === 0 ? admission.whyUnsafe : undefined;
   return journal.isOn && !store.isWritable ? 'the disk is full' : admission.whyUnsafe;
 }

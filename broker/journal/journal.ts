@@ -26,7 +26,7 @@ import { type Row, type SnapshotSteps, Writer, type WrittenSnapshot } from './wr
 /** Ordinary commits are batched for this long. After a failover, their messages are consumed again. */
 const BATCH_MS = 50;
 const TICK_MS = 250;
-/** A new master applies this many rounds of queue changes at once, so their topics can take sends. */
+/** Rounds of queue changes that a new master applies at once, so that the topics can take sends. */
 const ROUNDS_AT_ELECTION = 16;
 
 export class MetadataJournal implements LogTable {
@@ -44,7 +44,7 @@ export class MetadataJournal implements LogTable {
   #endAsMaster = 0;
   /** The end of the snapshot that the tables are based on; undefined if they need a snapshot. */
   #snapshotEnd: number | undefined;
-  /** For whom else a snapshot must be written. Requests need not wait for that snapshot. */
+  /** The audience of a requested snapshot that this master does not need. Answers do not wait for it. */
   #wantedFor: Audience | undefined;
   #writing: { readonly audience: Audience; readonly steps: SnapshotSteps } | undefined;
   #snapshotRequests: PromiseWithResolvers<WrittenSnapshot | undefined> | undefined;
@@ -171,7 +171,7 @@ export class MetadataJournal implements LogTable {
     return this.#snapshotEnd === undefined;
   }
 
-  /** False while a replica has not applied the snapshot that it expects, or lacks another table. */
+  /** False while a replica has not applied the snapshot that it expects, or is still loading a table. */
   get isInstalled(): boolean {
     if (this.#isMaster || !this.isOn) return true;
     const { logTables, store } = this.#parts;
@@ -207,7 +207,9 @@ export class MetadataJournal implements LogTable {
     this.forgetSnapshot();
   }
 
-  /** Throws `DiskError` while a record awaits repair; with `isLossAccepted`, up to `REPAIR_MS_MAX`. */
+  /**
+   * Throws `DiskError` while a record awaits repair; if `isLossAccepted`, for `REPAIR_MS_MAX` at most.
+   */
   prepareToLead(isLossAccepted: boolean): void {
     const { clock, store } = this.#parts;
     if (this.#isMaster || !this.isOn) return;
@@ -231,7 +233,7 @@ export class MetadataJournal implements LogTable {
 
   // On a master
 
-  /** Resolves when a snapshot is in the log, or with undefined if the log takes none now. */
+  /** Resolves when a snapshot is in the log, or with undefined if none can be written now. */
   async writeSnapshot(): Promise<WrittenSnapshot | undefined> {
     assert(this.#isMaster, 'a master to write a snapshot');
     if (!this.isOn) this.#moveBackTo(this.#end);
@@ -284,7 +286,6 @@ export class MetadataJournal implements LogTable {
     this.#wake();
   };
 
-  /** False while this broker has changes to write. */
   get isFlushed(): boolean {
     return !this.#isMaster || (!this.#writer.has('urgent') && !this.#writer.has('batched'));
   }
@@ -309,7 +310,7 @@ export class MetadataJournal implements LogTable {
   }
 
   onSafe(safeEnd: number): number {
-    // Clear the mark, so that the locks stay safe even if `safeEnd` goes back when replicas leave.
+    // Clear `locksEnd`, so that the locks stay safe even if `safeEnd` goes back when replicas leave.
     if (this.#writer.locksEnd <= safeEnd) this.#writer.locksEnd = 0;
     if (this.#queueChanges.run()) this.#parts.schedule();
     // Hold back the answer to a deletion until the queues are gone, so no later request sees them.
@@ -320,7 +321,6 @@ export class MetadataJournal implements LogTable {
     return this.#isMaster && this.isOn;
   }
 
-  /** The journal offset of the next record that is appended. */
   get #end(): number {
     return journalQueue(this.#parts.store).nextOffset;
   }

@@ -25,7 +25,6 @@ export interface LogTable {
   onSafe?(safeEnd: number): number;
   /** The log offset of the oldest record that the table needs, or infinity. Also used on replicas. */
   neededFrom?(): number;
-  /** See `RetentionHold`. */
   readonly isOpenEnded?: boolean;
   /** The log has lost its records from `logOffset` on. */
   onLost?(logOffset: number): void;
@@ -54,9 +53,7 @@ export class LogTables {
     parts.store.observe({ onLost: (from) => this.#onLost(from) });
   }
 
-  /**
-   * True in a group with elections. Replicas must then be ready to lead, and must confirm the master.
-   */
+  /** True in a group with elections. Replicas must be ready to lead, and must confirm the master. */
   get mayBeElected(): boolean {
     return this.#parts.replication.hasElections;
   }

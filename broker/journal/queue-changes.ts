@@ -27,23 +27,21 @@ export class QueueChanges {
   /** In the order of the log. */
   readonly #waiting = new Set<QueueChange>();
   readonly #deletions = new Set<QueueChange>();
-  /** The same changes, by topic. */
+  /** The changes of `#waiting`, by topic. */
   readonly #byTopic = new Map<string, Set<QueueChange>>();
   /** The topics that this master has deleted, but whose deletion is not in the log yet. */
   readonly planned = new Set<string>();
-  /** The log offset of the last deletion that was made; -1 if there is none. */
+  /** The log offset of the last deletion that was applied; -1 if there is none. */
   lastDeletion = -1;
 
   constructor(parts: JournalParts) {
     this.#parts = parts;
   }
 
-  /** The record of the oldest change that is not made yet. */
   get oldest(): Place | undefined {
     return firstOf(this.#waiting)?.place;
   }
 
-  /** The log offset of the oldest deletion that is not made yet; or infinite. */
   get nextDeletion(): number {
     return firstOf(this.#deletions)?.at ?? Number.POSITIVE_INFINITY;
   }
@@ -110,7 +108,7 @@ export class QueueChanges {
     return !this.#parts.store.topic(topic).isClosed;
   }
 
-  /** Returns false if the change must wait. Most changes of a snapshot change nothing. */
+  /** Applies a change. Returns false if it must wait. Most changes of a snapshot have no effect. */
   #attempt({ at, ends, isDeletion, place, topic }: QueueChange, mayChange = true): boolean {
     const { log, store } = this.#parts;
     try {

@@ -13,7 +13,6 @@ import { decodeOwn, NO_CLIENT } from './own-records.ts';
 export const AUDIENCE = { all: 0, repair: 1, newcomer: 2 } as const;
 export type Audience = keyof typeof AUDIENCE;
 
-/** Where a record is, in the journal and in the log. */
 export type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
 export function journalQueue(store: QueueStore): ConsumeQueue {

@@ -47,7 +47,7 @@ export class Replay {
     }
   }
 
-  /** See `ReadTable`. Snapshots for new replicas are skipped from the log offset `snapshotEnd` on. */
+  /** See `ReadTable`. Skips snapshots for new replicas, if they are at or after `snapshotEnd`. */
   apply(message: DecodedRecord, snapshotEnd = Number.POSITIVE_INFINITY): number | Slices {
     const { logOffset, queueOffset } = message;
     // Abandon a snapshot with a missing record. Otherwise the keys of that record would be removed.
@@ -101,7 +101,8 @@ export class Replay {
         if (!named.has(key)) this.#set(row, key, undefined);
       });
     }
-    // Until these removals are done, a restart must replay the whole snapshot.
+    // Use the snapshot's first journal offset, so that a restart replays it until the removals are
+    // done.
     const { logOffset: at, queueOffset } = snapshot.begin;
     const removal = { ends: new Map(), at, place: { logOffset, queueOffset }, isDeletion: false };
     yield* visitInSlices(end.endsSnapshot === true ? this.#parts.store.topicNames : [], (topic) => {
@@ -119,7 +120,7 @@ export class Replay {
     row.batched.delete(key);
   }
 
-  /** Applies one entry. Catches bugs and keeps the old value, or one entry would crash all replicas. */
+  /** Applies one entry. After a bug it keeps the old value, or the entry would crash all replicas. */
   #asLog(table: string, key: string, change: () => void): void {
     assert(!this.isApplying, 'one entry at a time');
     this.isApplying = true;

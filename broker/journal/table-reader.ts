@@ -40,7 +40,6 @@ export interface ReadTable {
 
 export interface ReaderParts extends Pick<Runtime, 'clock' | 'internalErrors' | 'log'> {
   readonly store: ReplicaStore;
-  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
 }
 
@@ -111,7 +110,6 @@ export class TableReader {
     this.#timer?.cancel();
   }
 
-  /** Empties the table and reads it again. */
   restart(): void {
     if (this.#table.begin === undefined) return;
     this.#state = 'new';
@@ -166,7 +164,7 @@ export class TableReader {
    */
   #giveUp(error: unknown): void {
     if (this.#table.begin === undefined) throw error;
-    // A `FatalError` with a cause comes from a failed change. One from a failed sync stays fatal.
+    // Unwrap a `FatalError` that has a cause: it comes from a failed change. A failed sync stays fatal.
     const bug = error instanceof FatalError ? (error.cause ?? error) : error;
     this.#parts.internalErrors.contain('a table in the log', bug, { topic: this.#table.topics[0] });
     this.#state = 'new';
@@ -208,7 +206,9 @@ export class TableReader {
     return true;
   }
 
-  /** The end offset of the source's queue. Creates no topic. Restarts if the topic was deleted. */
+  /**
+   * The end offset of the source's queue. Creates no topic. Calls `restart` if the topic was deleted.
+   */
   #endOf(source: Source): number {
     const { store } = this.#parts;
     const { next, queue, topic } = source;

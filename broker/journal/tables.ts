@@ -1,6 +1,7 @@
 /**
- * The tables of metadata, one row each. A replica changes them through these rows, whether it reads the
- * journal or polls its master. A new kind of metadata needs a row here and a member in `journalRecord`.
+ * The tables of metadata, each as a `Table`. A replica changes its metadata through them, whether it
+ * reads the journal or polls its master. A new kind of metadata needs a `Table` here and a member in
+ * `journalRecord`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';

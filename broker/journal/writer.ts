@@ -149,7 +149,6 @@ export class Writer {
     for (const row of this.rows) for (const key of keysOf(row)) yield [row, key];
   }
 
-  /** Entries that are too large for one message are split over several. */
   #appendEntries(entries: readonly Entry[], audience: Audience): boolean {
     const record: Record<string, { key: string; value: unknown }[]> = {};
     for (const [{ name, table }, key] of entries) {

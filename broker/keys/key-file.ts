@@ -27,7 +27,6 @@ export class KeyFile {
   readonly #known = new Map<string, Key>();
   #text: string | undefined;
 
-  /** Throws the same errors as `reload`. */
   constructor(disk: Disk, path: string) {
     this.#disk = disk;
     this.path = path;
@@ -44,8 +43,8 @@ export class KeyFile {
   }
 
   /**
-   * The key for reading a backup. A plain backup, which anybody can forge, needs the line `none`.
-   * Throws `StoreError`.
+   * The key for reading a backup. Anybody can forge a plain backup, so it is accepted only if the key
+   * file has the line `none`. Throws `StoreError`.
    */
   require(id: string, what: string): Key | undefined {
     const key = this.find(id);
@@ -58,9 +57,9 @@ export class KeyFile {
   }
 
   /**
-   * Refuses to write plain text if encrypted data exists and the option was only forgotten. Only the
-   * line `none` turns encryption off. `usedIds` are the keys in use, and `groups` the other groups that
-   * use them.
+   * Returns a reason to refuse plain text if encrypted data exists but no key file is configured. Only
+   * the line `none` turns encryption off. `usedIds` are the keys in use, and `groups` the other broker
+   * groups that use them.
    */
   findRefusal(usedIds: readonly string[], groups: readonly string[]): string | undefined {
     const id = this.path === '' ? usedIds.find((one) => one !== NO_KEY) : undefined;
@@ -71,7 +70,6 @@ export class KeyFile {
     return `${refusal}. Broker groups that encrypted when they last answered: ${names}. If one is gone for good, run \`gantry admin user forget-group\` with its name`;
   }
 
-  /** The key for a new backup. Throws `StoreError` if `findRefusal` gives a reason. */
   chooseForBackup(usedIds: readonly string[], groups: readonly string[] = []): Key | undefined {
     const refusal = this.findRefusal(usedIds, groups);
     if (refusal === undefined) return this.current;
@@ -85,7 +83,7 @@ export class KeyFile {
       : `but ${this.path} has only ${this.ids.join(', ')}. Add that key to it`;
   }
 
-  /** Returns whether the file has changed. A `StoreError` keeps the old keys, and quotes no line. */
+  /** Returns whether the file has changed. An error keeps the old keys, and never quotes the file. */
   reload(): boolean {
     const text = this.#read();
     if (text === this.#text) return false;

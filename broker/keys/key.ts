@@ -12,7 +12,6 @@ export const KEY_BYTES = 32;
 /** Stands for plain text where keys are listed. */
 export const NO_KEY = 'none';
 export const KEY_ID_LENGTH = 12;
-/** The source of a regular expression. */
 export const KEY_ID = `[\\da-f]{${KEY_ID_LENGTH}}`;
 /** Precedes the id of the key in a stored password. */
 export const PASSWORD_PREFIX = '~~~encrypted:';
@@ -43,7 +42,9 @@ export class Key {
     return Uint8Array.from(this.#secret);
   }
 
-  /** Keys a checksum of plain text. With the bare checksum, a reader could test guesses of the text. */
+  /**
+   * Returns an HMAC of a checksum. A bare checksum would let a reader test guesses of the plain text.
+   */
   hide(sum: string): string {
     return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');
   }

@@ -67,7 +67,6 @@ export class BrokerRole {
     this.#isRunning = false;
   }
 
-  /** Changes the broker's id in its group, and with it the role. */
   become(brokerId: number): void {
     changeState(() => {
       if (brokerId === this.#brokerId) return;

@@ -16,7 +16,7 @@ import { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { LightParts } from './parts.ts';
 
-/** Bounds the size of a record, which must fit into a file of the log. */
+/** Upper bound on the size of one change. It is used to make a record fit into a file of the log. */
 const CHANGE_BYTES_MAX = 600;
 const CHANGES_PER_RECORD = 1024;
 /** Limited because each commit searches the offsets of its queue linearly. */
@@ -41,7 +41,6 @@ export class LightJournal implements LogTable {
     return this.#unsaved.size > 0;
   }
 
-  /** Throws a `Failure` unless offsets may be changed now. */
   requireWritable(): void {
     const { admission, config, role, store } = this.#parts;
     const reason = role.isMaster ? admission.whyUnsafe : 'this broker is a slave, ask its master';
@@ -59,7 +58,6 @@ export class LightJournal implements LogTable {
     return queue.offsetOf(group) !== undefined || queue.listOffsets().length < GROUPS_PER_QUEUE_MAX;
   }
 
-  /** Throws a `Failure` if too many groups have an offset in the queue, and `group` is not among them. */
   requireRoom(queue: LightQueue, group: string): void {
     if (this.hasRoom(queue, group)) return;
     throw new Failure(
@@ -82,8 +80,8 @@ export class LightJournal implements LogTable {
 
   /**
    * Appends an empty record at the end of the turn, so that the journal's queue exists even on a
-   * replica too old to know light queues. After an upgrade, that queue tells it to search the log for
-   * light queues.
+   * replica too old to know light queues. After an upgrade, that queue tells the replica to search its
+   * log for light queues.
    */
   mark(): void {
     this.#mustMark = true;

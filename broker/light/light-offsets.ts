@@ -3,7 +3,7 @@
  * write to its log, so a configured slave keeps them with its other progress until its master takes
  * them.
  *
- * A reset that the group has not been told yet is stored in the offset table of ordinary topics. So it
+ * A reset that the group has not learned of yet is stored in the offset table of ordinary topics. So it
  * is saved and replicated like those offsets.
  */
 import type { SlaveCommit } from '../../protocol/bodies/mod.ts';
@@ -41,14 +41,12 @@ export class LightOffsets {
     return this.atSlave?.find(`${queue.name}@${group}`, 0) ?? this.#journal.offsetOf(queue, group);
   }
 
-  /** Describes the light queue in the form that `LostOffsets` needs. */
   placeOf(name: string, group: string): GroupQueue {
     const { lostOffsets, store } = this.#parts;
     const queue = lostOffsets.isWatching ? store.light.find(name) : undefined;
     return { topic: name, group, queueId: 0, lightCommit: queue && this.find(queue, group) };
   }
 
-  /** Throws a `Failure` unless consumers may commit now. */
   requireWritable(): void {
     if (this.atSlave === undefined) this.#journal.requireWritable();
   }
@@ -80,7 +78,8 @@ export class LightOffsets {
     if (queue === undefined || offset < 0 || offset > queue.maxOffset) return;
     const present = this.#journal.offsetOf(queue, group);
     if (!mayFollow(present, masterOffset, offset) || !this.#journal.hasRoom(queue, group)) return;
-    // If the message here is newer than the slave's, the queue was deleted and created again.
+    // If the message at this offset is newer than on the slave, the queue was deleted and created
+    // again.
     if ((store.lightStoreTimeOf(queue, offset - 1) ?? 0) > lastStoreMs) return;
     this.commit(name, group, offset);
   }
@@ -114,7 +113,6 @@ export class LightOffsets {
   }
 }
 
-/** Whether the master's offset is still `before`, or between `before` and `offset`. */
 function mayFollow(present: number | undefined, before: number | undefined, offset: number) {
   if (present === before) return true;
   return present !== undefined && present > (before ?? 0) && present < offset;

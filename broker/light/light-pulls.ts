@@ -59,7 +59,6 @@ export class LightPulls {
   readonly #polling: LongPolling;
   readonly #lookups: PermitLookups;
   readonly #waited = new Map<string, PolledQueue>();
-  /** The queues in `#waited` that have new messages. */
   readonly #grown = new Set<PolledQueue>();
 
   constructor(parts: LightParts, offsets: LightOffsets, pulling: PullingParts) {
@@ -81,7 +80,6 @@ export class LightPulls {
     };
   }
 
-  /** `name` is the name of the light queue. */
   pull(request: PullRequest, name: string): Promise<PullResponse> | typeof NO_ANSWER {
     const { clock, lostOffsets, quotas } = this.#parts;
     const { command, connection, header } = request;

@@ -1,7 +1,7 @@
 /**
- * With `enableLmq`, RocketMQ keeps the offsets of all groups in `lmqConsumerOffset.json`. A starting
- * broker imports them and removes the file. A stopping broker writes it with RocketMQ's light queue
- * files.
+ * If `enableLmq` is set, RocketMQ keeps the offsets of all groups in `lmqConsumerOffset.json`. A
+ * starting broker imports them and removes the file. A stopping broker writes the file when it exports
+ * light queues.
  */
 import { type LightOffsetsFile, lightOffsetsFile } from '../../protocol/bodies/mod.ts';
 import { Failure, halvesOf, isLightName } from '../../protocol/mod.ts';
@@ -54,7 +54,7 @@ export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
   };
 }
 
-/** Undefined if Gantry wrote the file, even if it is damaged. Other files then have all its offsets. */
+/** Undefined if Gantry wrote the file, even if it is damaged: other files have all its offsets. */
 function readFirst(
   { runtime }: OffsetsFileParts,
   versions: readonly string[],

@@ -35,7 +35,6 @@ export interface LightParts extends TieredParts {
   readonly logTables: LogTables;
   /** Resolves when the changes of `offsets` are safe. */
   readonly whenOffsetsSafe: () => Promise<void>;
-  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
 }
 

@@ -1,4 +1,4 @@
-/** Requests about topics and offsets, if their topic is a light queue. Other requests are passed on. */
+/** Handles requests about topics and offsets if they name a light queue. Passes other requests on. */
 import { consumeStats, resetOffsets, topicStatsTable } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
@@ -67,7 +67,6 @@ export function withQueueHandlers(
   return { ...ordinary, ...Object.fromEntries(wrapped) };
 }
 
-/** Undefined if the request is about an ordinary topic. */
 function findName({ config, store, topics }: LightParts, { header }: Naming): string | undefined {
   const { topic = '', liteTopic = '' } = header;
   if (liteTopic !== '') return liteQueueOf(topic, liteTopic);

@@ -19,12 +19,11 @@ export interface LightQuery {
   readonly bytesMax: number;
   /** If false, the first message is returned even if it exceeds the size limit. */
   readonly mayBeEmpty?: boolean;
-  /** A lite topic has the retention time of its parent. */
+  /** The retention time. A lite topic uses that of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
   /** Like `matches`, for a message that is not in the log. */
   readonly matchesRecord?: ((record: Buffer) => boolean) | undefined;
-  /** Lets a filter on properties end the read early. */
   readonly endsRead?: (() => boolean) | undefined;
 }
 

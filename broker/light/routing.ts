@@ -58,7 +58,7 @@ export function routeToLightQueues(
   );
 }
 
-/** Whether the message asks for light queues. Their list is ignored unless `enableLmq` is set. */
+/** Whether the message asks for light queues. `INNER_MULTI_DISPATCH` counts only with `enableLmq`. */
 export function asksForLightQueues(
   { config }: Pick<RoutingParts, 'config'>,
   properties: PropertyLookup,

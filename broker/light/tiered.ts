@@ -20,7 +20,6 @@ export interface TieredParts {
   readonly tiering: { readonly light: LightTier | undefined };
 }
 
-/** Returns the tier if only the tier can have the message. */
 export function tierOf(
   { tiering }: TieredParts,
   queue: LightQueue,

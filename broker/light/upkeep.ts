@@ -25,7 +25,7 @@ export class Upkeep {
   #startMs = 0;
   /** When the last pass began, and the start of the log then. */
   #last: { readonly ms: number; readonly logStart: number } | undefined;
-  /** While the log starts at this offset, it has the next offset of every queue except lite topics. */
+  /** While the log starts at this offset, it records the end of every queue except lite topics. */
   #completeFrom = 0;
 
   constructor(

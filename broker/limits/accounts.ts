@@ -11,7 +11,7 @@ import {
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Users } from '../users/users.ts';
 
-/** The refusal for each limit. Clients retry after `FlowControl`, so it is used if waiting helps. */
+/** The failure for each limit. It is `FlowControl` if waiting helps, because clients then retry. */
 const REFUSALS: Readonly<Record<TenantLimit, readonly [FailureName, unit: string]>> = {
   topics: ['NoPermission', 'topics'],
   queues: ['NoPermission', 'queues'],
@@ -65,7 +65,7 @@ export class DiskUse {
   /** The parts of `counted` in journals, and in queues and index. */
   journals = 0;
   entries = 0;
-  /** The value of `journals` when the tenant was last not far above its share. */
+  /** The value of `journals` at the last count in which the tenant was not far above its share. */
   journalsBefore = Infinity;
   /** While the tenant is slowed: the time at which its latest request will be served. */
   servedMs = 0;
@@ -157,7 +157,7 @@ export class Accounts {
     return disk;
   }
 
-  /** The tenant of a consumer's request: by its user, or by `name` if a proxy sent it as itself. */
+  /** The tenant of a consumer's request: by `userName` if that is a stored user, else by `name`. */
   findOfConsumer(userName: string, name: string): Account | undefined {
     return this.#parts.users.stored.has(userName)
       ? this.findOfUser(userName)
@@ -179,7 +179,6 @@ export class Accounts {
     return tenant === undefined ? undefined : this.all.get(tenant);
   }
 
-  /** Whether the tenant of the group owns the topic, or has a grant for it. */
   reaches(group: string, topic: string): boolean {
     const { tenants } = this.#parts.users;
     const tenant = tenants.findOwner(group);

@@ -48,7 +48,7 @@ export class ClusterNames {
     if (this.#changed.push(key) > 2 * this.#own.size + PAGE_KEYS) this.#beginList();
   }
 
-  /** Forgets the keys of this broker, and counts the keys of other groups for their present owners. */
+  /** Forgets this broker's keys, and recounts the keys of other broker groups for their owners. */
   reset(): void {
     this.#own.clear();
     this.#beginList();

@@ -128,7 +128,7 @@ export class StoreCounts {
     }
   }
 
-  /** Sets the use of the disk, and returns the use of `storedBytes`. */
+  /** Updates the tenant's `DiskUse`, and returns the bytes that count for the limit `storedBytes`. */
   #setBytes(account: Account, sums: Sums, compacted: number): number {
     const use = this.#parts.accounts.diskOf(account);
     const { entries, journals, owned, sent } = bytesOf(sums, use.tenant);

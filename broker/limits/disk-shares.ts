@@ -16,7 +16,7 @@ const TIMES_FREE_ROOM = 4;
 const MINIMUMS = 0.0125;
 /** Retries may use this many times a limit or share, so that consumers can finish accepted messages. */
 export const RETRIES_FACTOR = 2;
-/** The fraction of the disk that a tenant far above its share may add to journals before slowing. */
+/** A tenant far above its share is slowed once it adds this fraction of the disk to the journals. */
 const JOURNALS = 0.01;
 /** A slowed tenant gets one request each `stepMs`. `waitMsMax` is below the timeout of clients. */
 const SLOWED = { stepMs: 10, waitMsMax: 1000 };
@@ -50,8 +50,8 @@ export class DiskShares {
   }
 
   /**
-   * Decides which tenants are slowed. Call it after each count. A count that is not `isWhole` may have
-   * found old records, so its increase is ignored.
+   * Decides which tenants are slowed. Call it after each count. If `isWhole` is false, the count may
+   * have found old records, so its increase is ignored.
    */
   checkJournals(isWhole: boolean): void {
     const { accounts } = this.#parts;
@@ -74,7 +74,6 @@ export class DiskShares {
     return sleep(clock, use.servedMs - nowMs);
   }
 
-  /** Whether `payer` uses less than `factor` times its share. */
   hasRoom(payer: Account | undefined, factor: number): boolean {
     if (payer === undefined || !this.#parts.config.diskSharesEnable) return true;
     const use = this.#parts.accounts.diskOf(payer);

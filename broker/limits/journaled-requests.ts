@@ -49,7 +49,7 @@ export function withJournalRoom<H extends Partial<Handlers<Table>>>(
   return { ...handlers, ...Object.fromEntries(wrapped) };
 }
 
-/** Leaves the requests of a slowed tenant to the slow path. */
+/** Wraps a fast handler, so that it leaves the requests of a slowed tenant to the ordinary handler. */
 export function whileJournalRoom(parts: JournaledParts, fast: FastHandler): FastHandler {
   return (scan, buffer, connection) =>
     findSlowed(parts, connection.userName) === undefined && fast(scan, buffer, connection);

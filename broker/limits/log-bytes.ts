@@ -14,13 +14,12 @@ import type { Prefixes } from './accounts.ts';
 import { type Counting, ITEMS_A_TURN } from './counting.ts';
 import { type Bytes, bytesOf, type PayerParts, Payers, type Sums } from './payers.ts';
 
-/** A count reads at most this much old log, to leave time for new records and for clients. */
+/** A count reads at most this many bytes of old files, to leave time for new records and clients. */
 const OLD_BYTES_MAX = 64 * 1024 * 1024;
 const CRC_BYTES = 4;
 const VERSION = 2;
 /** The retention time is divided into 64 periods. The bytes of one period expire together. */
 const PERIOD = { msPerHour: 3_600_000 / 64, minMs: 1000 };
-/** The sums are saved when a log file is complete, and otherwise after this many counts. */
 const COUNTS_A_SAVE = 10;
 
 export interface LogBytesParts extends PayerParts {
@@ -47,7 +46,7 @@ interface Saved {
   readonly prefixes: Prefixes;
   readonly version: number;
   readonly files: readonly [start: number, isComplete: boolean, [number, [string, Bytes][]][]][];
-  /** A record after the complete files. It shows whether another program has changed the log. */
+  /** A record after the complete files. Its CRC shows whether another program has changed the log. */
   readonly proof: readonly [offset: number, crc: number];
 }
 
@@ -71,7 +70,7 @@ export class LogBytes {
     parts.store.observe({ onLost: (from) => this.#readAgain(this.#startOf(from)) });
   }
 
-  /** Reads the new records, and some old ones that are not counted yet. True if no old one was left. */
+  /** Reads the new records, and some uncounted old ones. Returns true if it read no old record. */
   *follow(): Counting<boolean> {
     const { store } = this.#parts;
     const end = store.writtenEnd;
@@ -223,7 +222,6 @@ export class LogBytes {
   }
 }
 
-/** The prefixes of `some` that the same tenant does not have in `others`. */
 function onlyIn(some: Prefixes, others: Prefixes): string[] {
   const known = new Map(others);
   return some.flatMap(([tenant, all]) => all.filter((one) => !known.get(tenant)?.includes(one)));

@@ -8,7 +8,7 @@ import type { Account, Accounts, Use } from './accounts.ts';
 /** A broker keeps its share this long after it has refused a client, because the client may pause. */
 const DEMAND_MS = 3000;
 
-/** The rate that this broker asks for. After a refusal it asks for all, as the demand is unknown. */
+/** The rate that this broker asks for. After a refusal the demand is unknown, so it asks for `max`. */
 export function demandOf({ counted, max, usedUpMs }: Use, nowMs: number): number {
   return nowMs - usedUpMs < DEMAND_MS && max < Infinity ? max : counted;
 }

@@ -1,4 +1,4 @@
-/** Decides whether a recall frees a timer. A repeated recall, or one of no message, does not. */
+/** Decides whether a recall frees a timer. It does not if it is a repeat or matches no message. */
 import { PROPERTY, parseProperties, recallKey, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { SearchStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';

@@ -52,14 +52,10 @@ import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';
 
 export interface BrokerOptions {
-  /**
-   * The properties file that the broker was started with. Settings changed by request are written
-   * to it.
-   */
+  /** The broker's properties file. Settings that are changed by request are written to it. */
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
-  /** Extra labels for all metrics of this broker. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Opens the bucket for backups and restores. The default uses S3. */
   readonly openBucket?: OpenBucket;
@@ -85,7 +81,7 @@ export interface Broker extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** The second port's distance below the first. It serves no pulls, so sends never wait behind them. */
+/** The second port is this far below the first. It serves no pulls, so pulls never delay its sends. */
 export const FAST_PORT_BELOW = 2;
 const DEPOSED = 'service not available now: this broker is no longer the master';
 
@@ -189,7 +185,6 @@ async function loadTables(parts: BrokerParts): Promise<void> {
   await userSharing.catchUp('start');
 }
 
-/** Closes the parts of a broker that could not start. */
 async function abandon(parts: BrokerParts): Promise<void> {
   const { group, journal, otherBrokers, store, tables, userSharing } = parts;
   userSharing.stop();

@@ -53,7 +53,7 @@ export class SendLimits {
     this.#rates = new TenantRates(parts.clock, parts.accounts, 'send');
   }
 
-  /** The tenant to record as the sender. Undefined in the tenant's own topic, unless `mayNameOne`. */
+  /** The tenant to record as the sender. Undefined if it owns the topic, unless `mayNameOne` is set. */
   findSender(topic: Named, userName: string, mayNameOne = false): string | undefined {
     const sender = this.#accounts.findOfUser(userName);
     const isOwn = topic !== undefined && this.#accounts.findOfTopic(topic) === sender;
@@ -65,7 +65,9 @@ export class SendLimits {
     return this.#accounts.all.size > 0 && sent.includes(SENDER_NAME);
   }
 
-  /** The check for the fast paths. False if a sender must be recorded, which they cannot do. */
+  /**
+   * The check for the fast paths. Also false if a sender must be recorded: fast paths cannot do that.
+   */
   hasCredit(topic: Named, userName: string): boolean {
     if (this.#accounts.all.size === 0) return true;
     if (this.findSender(topic, userName) !== undefined) return false;
@@ -110,8 +112,8 @@ export class SendLimits {
 
   /**
    * Counts the timer and the new light queues of a message for `topic` that is about to be stored in
-   * `storedIn`. If a limit is full, counts nothing and returns that limit. Returns only the limit's
-   * name if the message has no owner for which it could be counted.
+   * `storedIn`. If a limit is reached, counts nothing and returns its `Use`. If the sender's tenant has
+   * a limit but the message has no owner to count it for, returns the limit's name.
    */
   take(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string) {
     if (this.#accounts.all.size === 0) return undefined;
@@ -133,7 +135,6 @@ export class SendLimits {
     return undefined;
   }
 
-  /** Like `take`, but throws a `Failure`. */
   require(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string): void {
     const full = this.take(topic, storedIn, properties, userName);
     if (full === undefined) return;
@@ -144,7 +145,7 @@ export class SendLimits {
     );
   }
 
-  /** Returns `limit` if the user's tenant has it. The user may then not add what no tenant owns. */
+  /** Returns `limit` if the user's tenant has it. The user then may not add items without an owner. */
   #findLimited(limit: Uncounted, userName: string): Uncounted | undefined {
     const max = this.#accounts.findOfUser(userName)?.[limit].max ?? Infinity;
     return max < Infinity ? limit : undefined;

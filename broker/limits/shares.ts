@@ -11,7 +11,7 @@ import type { Topics } from '../topics/topics.ts';
 
 /** Up to twice this many bytes of one tenant may wait for their acknowledgement, or for a sync. */
 const WINDOW_BYTES = { unsafe: 128 * 1024, unflushed: 2 * 1024 * 1024 } as const;
-/** With longer pauses between syncs, the `unflushed` window grows with the pauses. */
+/** If the interval between syncs is longer than this, the `unflushed` window grows in proportion. */
 const SYNC_MS = 10;
 /** The estimated time to find, read and store a due message. */
 const COPY = { ms: 0.03, bytesPerMs: 500_000 };
@@ -49,7 +49,7 @@ export function createShares(
   });
 }
 
-/** Charges a connection's work to its last verified user, so nobody can charge work to another user. */
+/** Charges a connection's work to its last verified user, so nobody can charge it to another user. */
 export function withAccounts(
   guard: Guard,
   shares: FairShares,

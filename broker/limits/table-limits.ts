@@ -21,7 +21,7 @@ import type { Accounts, Use } from './accounts.ts';
 import { ClusterNames, type Key } from './cluster-names.ts';
 
 const HOUR_MS = 3_600_000;
-/** Maximum number of forbidden topics of a tenant's group. Each change writes all to the journal. */
+/** Limit of forbidden topics for a tenant's group. Each change writes the whole list to the journal. */
 const FORBIDDEN_MAX = 64;
 
 export interface TableLimitParts {
@@ -74,14 +74,12 @@ export class TableLimits {
     for (const [group, { size }] of locks.toBody().groups) this.#countLocks(group, size);
   }
 
-  /** How many more locks the tenant of the group may have. */
   roomForLocks(group: string): number {
     this.followOwners();
     const use = this.#parts.accounts.findOwner(group)?.locks;
     return use === undefined ? Infinity : use.max - use.counted;
   }
 
-  /** Records that the group was granted fewer locks than it asked for. */
   noteMissingLocks(group: string): void {
     const { accounts } = this.#parts;
     const use = accounts.findOwner(group)?.locks;

@@ -1,7 +1,7 @@
 /**
  * While there are tenants, each broker asks all other brokers of its cluster what the tenants use on
  * them. A master reports for its whole group, and a slave reports only its own rates. No request of a
- * client waits for this. If a broker does not answer soon, its use counts as 0.
+ * client waits for this. If a broker does not answer for `VALID_MS`, its use counts as 0.
  */
 import {
   RATE_QUOTAS,
@@ -41,7 +41,6 @@ export interface UseSharingParts extends ClusterGroupParts {
 
 interface Peer {
   readonly group: string;
-  /** Whether the peer is the master of another group. */
   readonly speaksForGroup: boolean;
   address: string;
   heardMs: number;
@@ -87,7 +86,6 @@ export class UseSharing {
     return useReport.encode(report, 'standard');
   }
 
-  /** The use on this broker plus the use on the other brokers of its group. */
   usedInGroup(use: Use): number {
     let sum = usedHere(use);
     for (const { group, report } of this.#peers.values()) {
@@ -189,7 +187,7 @@ export class UseSharing {
     return useReport.decode(body);
   }
 
-  /** Whether this process has already reported under another id, as can happen after an election. */
+  /** Whether the report's process is already known under another broker id, as after an election. */
   #isRepeated(peer: Peer, { process }: UseReport): boolean {
     if (process === this.#process) return true;
     const isSame = (other: Peer): boolean => other !== peer && other.report?.process === process;

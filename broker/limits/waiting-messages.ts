@@ -30,7 +30,7 @@ import { freesTimer } from './recalls.ts';
 
 export const WAITING_TOPICS = [SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC];
 const HOUR_MS = 3_600_000;
-/** The list properties in which each further item gets an entry in the index or in a light queue. */
+/** Properties that hold lists. Each item after the first adds an index or light queue entry. */
 const LISTS = [
   { name: PROPERTY.KEYS, separator: ' ' },
   { name: PROPERTY.INNER_MULTI_DISPATCH, separator: ',' },
@@ -104,7 +104,6 @@ export function rollsToCome(
 export class WaitingMessages {
   readonly #parts: WaitingParts;
   readonly #run = new QueueEntries();
-  /** The recalls that the last step has found. */
   readonly #recalls: { sum: Waiting; logOffset: number }[] = [];
   #followed = new WeakMap<ConsumeQueue, Followed>();
 
@@ -227,7 +226,7 @@ export class WaitingMessages {
     }
   }
 
-  /** Whether the message will go to light queues. If not, its list of light queues was never checked. */
+  /** Whether the message will go to light queues. If not, ignore its list: nobody has validated it. */
   #hasLightQueues(properties: PropertyLookup): boolean {
     const isAsked = this.#parts.config.enableLmq || properties.has(PROPERTY.LITE_TOPIC);
     return isAsked && feedsLightQueues(properties.get(PROPERTY.REAL_TOPIC) ?? '');

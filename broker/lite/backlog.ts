@@ -10,7 +10,7 @@ import { LiteLags } from './lite-lag.ts';
 
 const PLAIN = '%LMQ%';
 const GROUPS_MAX = 100;
-/** Finding a queue's first offset may need a read. After this many reads, queues count from 0. */
+/** Finding a queue's first offset may need a read. After this many reads, that offset is taken as 0. */
 const READS_MAX = 10_000;
 /** Limits the names of queues and readers in one answer to about 2 MiB. */
 const LISTED_CHARACTERS_MAX = 2_000_000;

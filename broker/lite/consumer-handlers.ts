@@ -129,8 +129,9 @@ export function startPop(
 }
 
 /**
- * Send a response with messages only when the journal is safe. Otherwise a failover could lose an
- * earlier acknowledgement, and the consumer would get an older message after newer ones.
+ * The caller must wait until the journal is safe before it sends a response with messages. Otherwise a
+ * failover could lose an earlier acknowledgement, and the consumer would get an older message after
+ * newer ones.
  */
 export function responseOf({ bytes, counts, invisibleMs, outcome, popMs, records }: Popped) {
   const header = {
@@ -204,7 +205,7 @@ export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
   if (isNext && wasPopped(lite, queue, target)) journal.commit(queue.name, group, offset + 1);
 }
 
-/** Whether a former master may have delivered the message: it predates the pop, and was not replaced. */
+/** Whether a former master may have delivered the message: it predates the pop and is not replaced. */
 function wasPopped({ parts }: LiteConsumers, queue: LightQueue, { offset, popMs }: Target) {
   if (parts.lostOffsets.isReused({ topic: queue.name, queueId: 0 }, offset)) return false;
   return (parts.store.lightStoreTimeOf(queue, offset) ?? Infinity) <= popMs;
@@ -226,7 +227,7 @@ function acknowledgeInLock(
   if (members !== undefined) lite.offer(members, liteTopic);
 }
 
-/** Returns the offset before which all is acknowledged. */
+/** Returns the offset before which all messages are acknowledged. */
 function acknowledgeOneOfSeveral(
   { locks }: LiteConsumers,
   { group, liteTopic, offset }: Target,

@@ -123,7 +123,6 @@ function readPop(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
   };
 }
 
-/** The state of a request until it is answered. */
 class OpenRequest implements PopListener, SafetyWaiter {
   readonly flag = 0;
   readonly opaque: number;

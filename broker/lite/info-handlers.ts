@@ -219,7 +219,6 @@ function requireParent({ parts: { topics } }: LiteConsumers, name: string): numb
   throw new Failure('InvalidParameter', `Topic ${name} does not have message.type=LITE`);
 }
 
-/** Returns the group's parent topic. */
 function requireBound({ parts: { groups } }: LiteConsumers, name: string): string {
   const settings = groups.peek(name);
   if (settings === undefined) throw new Failure('GroupNotFound', `Group ${name} does not exist`);

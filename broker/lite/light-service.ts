@@ -1,6 +1,6 @@
 /**
- * Light queues and lite topics as the rest of the broker sees them. A broker without light queues has
- * no timer for them, and writes nothing.
+ * The service for light queues and lite topics. A broker without light queues runs no timer for them,
+ * and writes nothing.
  */
 import { halvesOf, isLightName, liteQueueOf } from '../../protocol/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';

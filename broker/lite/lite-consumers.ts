@@ -23,7 +23,6 @@ export class LiteConsumers {
   readonly parts: LightParts;
   readonly journal: LightJournal;
   readonly locks: LiteLocks;
-  /** All pops that wait, also those of unknown clients. */
   readonly held: HeldRequests<WaitingPop>;
   readonly #groups = new Map<string, LiteGroup>();
   readonly #byParent = new Map<string, Set<LiteGroup>>();
@@ -126,7 +125,6 @@ export class LiteConsumers {
     if (this.#woken.size > 0) this.parts.schedule();
   }
 
-  /** Wakes the pops whose subscribers have got a ready lite topic. */
   wakeUnlessGathering(turn: EndingTurn): void {
     if (this.#woken.size === 0) return;
     if (this.#gathering.goesOn(this.#woken.size, turn)) {
@@ -149,7 +147,9 @@ export class LiteConsumers {
     attemptAll(this.held.all());
   }
 
-  /** Call it after a group's offset was set. Returns false if the group has another parent topic. */
+  /**
+   * Call it after a group's offset was set. Returns false unless `name` is a lite topic of the group.
+   */
   restart(name: string, groupName: string): boolean {
     const [parent, liteTopic = ''] = splitLiteQueue(name) ?? [];
     const bound = groupAttribute(this.parts.groups.peek(groupName), 'lite.bind.topic');
@@ -161,7 +161,6 @@ export class LiteConsumers {
     return true;
   }
 
-  /** Removes all locks on a light queue that is being removed. */
   unlock(name: string): void {
     const [parent = '', liteTopic = ''] = splitLiteQueue(name) ?? [];
     for (const group of this.#byParent.get(parent) ?? []) this.locks.remove(group.name, liteTopic);

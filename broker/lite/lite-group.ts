@@ -12,7 +12,6 @@ import type { HeldRequest } from '../clients/held-requests.ts';
 
 export interface WaitingPop extends HeldRequest {
   readonly client: LiteClient | undefined;
-  /** The subscriber in whose list this pop waits. */
   readonly waitsAt: Subscriber | undefined;
   /** Searches again, and answers if it finds messages or is refused. */
   attempt(): void;
@@ -45,7 +44,7 @@ export class LiteClient extends Subscriber {
   /** By the wall clock. */
   lastPopMs = 0;
   lastConsumeMs = 0;
-  /** The lite topics of the last answer to the client. */
+  /** The attempt id and the lite topics of the last answer to the client. */
   attempt: { readonly id: string; readonly liteTopics: readonly string[] } | undefined;
 
   constructor(id: string, connection: ServerConnection) {
@@ -103,7 +102,6 @@ export class LiteGroup {
     return number;
   }
 
-  /** Returns false if there was no such subscription. */
   unsubscribe(subscriber: Subscriber, liteTopic: string): boolean {
     const number = this.#names.find(liteTopic);
     if (number === NO_NUMBER || !subscriber.topics.delete(number)) return false;

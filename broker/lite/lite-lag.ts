@@ -35,7 +35,6 @@ export class LiteLags {
     this.#lite = lite;
   }
 
-  /** The groups with `lite.bind.topic`, by that topic. */
   boundGroups(): Map<string, string[]> {
     const { groups } = this.#lite.parts;
     const byParent = new Map<string, string[]>();
@@ -126,7 +125,7 @@ export class LiteLags {
     const { groups, store } = lite.parts;
     const isWildcard = groupAttribute(groups.peek(group), 'lite.sub.wildcard');
     const members = lite.find(group);
-    // If the log has lost old files, read the entry to learn whether the message has expired.
+    // If retention has removed log files, read the entry to learn whether the message has expired.
     const readsEntry = needsLogOffset || store.minOffset > 0;
     return queues
       .filter((queue) => lite.hasUnread(queue, group))

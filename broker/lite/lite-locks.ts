@@ -36,7 +36,7 @@ export class LiteLocks {
     this.#onOver = onOver;
   }
 
-  /** Makes room for one more lock if it can. */
+  /** Whether one more lock fits. If the table is full, drops the expired locks first. */
   hasRoom(): boolean {
     if (this.size >= LOCKS_MAX) {
       for (const lock of this.#over) this.remove(lock.group, lock.liteTopic);

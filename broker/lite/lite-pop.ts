@@ -84,7 +84,6 @@ export class LitePop extends HeldRequest implements WaitingPop {
     this.#deadlineMs = lite.parts.clock.monotonicMs() + request.waitMs;
   }
 
-  /** Makes the first attempt. Throws a `Failure` if the pop is not permitted. */
   start(): void {
     this.#search(this.#check(), NONE);
   }
@@ -110,11 +109,10 @@ export class LitePop extends HeldRequest implements WaitingPop {
       this.#listener.onRefused(error);
     }
     if (former === undefined) return;
-    // Mark the lite topics that this pop took but did not lock as ready again.
+    // If this pop took a lite topic but did not lock it, mark that topic as ready again.
     for (const liteTopic of loaded) this.#lite.offerIfUnread(former, liteTopic);
   }
 
-  /** Throws a `Failure` if the pop is not permitted now. */
   #check(): Topic {
     const lite = this.#lite;
     const { clock, groups, quotas } = lite.parts;

@@ -43,7 +43,7 @@ function beginsAtTime({ action, offsetOption }: LiteSubscription): boolean {
   return action === 'PARTIAL_ADD' && offsetOption?.type === 'TIMESTAMP';
 }
 
-/** Looks up the start offsets before any change, because that may wait for the disk or the tier. */
+/** Looks up the start offsets first, because a lookup may wait for the disk or tiered storage. */
 async function findOffsets({ parts }: LiteConsumers, changes: readonly LiteSubscription[]) {
   const found = new Map<LiteSubscription, Map<string, OffsetOption>>();
   for (const change of changes.filter(beginsAtTime)) {

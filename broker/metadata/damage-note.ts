@@ -8,7 +8,6 @@ import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.t
 export class DamageNote {
   readonly #disk: Disk;
   readonly #path: string;
-  /** The paths of the damaged files, one in each line. */
   #text: string;
 
   constructor(disk: Disk, configFolder: string) {

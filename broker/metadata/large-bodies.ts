@@ -43,10 +43,7 @@ export class LargeBodies {
     this.#clock = clock;
   }
 
-  /**
-   * Resolves with all parts in one buffer. A body of one part does not wait for others. Throws
-   * a `Failure` if too many wait.
-   */
+  /** Joins the parts. A body of one part skips the queue. Throws a `Failure` if too many bodies wait. */
   join(parts: Iterable<BodyPart>): Promise<Buffer> {
     const { promise, reject, resolve } = Promise.withResolvers<Buffer>();
     const body = { steps: joinInSteps(parts), beginMs: this.#clock.monotonicMs(), reject, resolve };
@@ -95,7 +92,7 @@ function* pairsOf<K, V>(keys: readonly K[], values: readonly V[]): Generator<rea
   for (const [at, key] of keys.entries()) yield [key, values[at] as V];
 }
 
-/** Also copies in steps, because filling a large, newly allocated buffer takes too long for one turn. */
+/** Copies in steps too, because filling a large new buffer takes too long for one turn. */
 function* joinInSteps(parts: Iterable<BodyPart>): Generator<Promise<void> | undefined, Buffer> {
   const made: Buffer[] = [];
   for (const part of parts) {

@@ -45,7 +45,6 @@ interface Version<T> {
   readonly isProtected: boolean;
 }
 
-/** The result of reading a file: its content, `missing`, or the reason why it cannot be read. */
 type Found<T> = Version<T> | 'missing' | Failure;
 
 export class MetadataFile<T> implements SavedFile<T> {
@@ -56,7 +55,6 @@ export class MetadataFile<T> implements SavedFile<T> {
   #isWhole = false;
   /** Whether the file is newer than the fallback copy. */
   #isAhead = false;
-  /** True if `load` found no file, or only a version older than the last saved one. */
   isLost = false;
   isProtected = false;
   #next: NextVersion | undefined;
@@ -120,7 +118,6 @@ export class MetadataFile<T> implements SavedFile<T> {
     await settled((done) => disk.syncFolderLater(this.#takeName(), done));
   }
 
-  /** Like `save`, but blocking, for use when the broker stops. Throws `DiskError`. */
   saveNow(content: T): void {
     const next = this.#begin(content);
     try {
@@ -179,10 +176,7 @@ export class MetadataFile<T> implements SavedFile<T> {
     return this.#next;
   }
 
-  /**
-   * Renames the new version, which is on disk, to its final name. Returns the folder, which must
-   * still be synced.
-   */
+  /** Gives the synced new version its final name. Returns the folder, which the caller must sync. */
   #takeName(): string {
     const { disk } = this.#parts;
     // A damaged file must not replace the fallback copy, which is then the only good one.

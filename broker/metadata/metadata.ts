@@ -44,7 +44,6 @@ const OFFSETS_FILE = 'consumerOffset.json';
 const RETRY_MS = 1000;
 const POLL_MS = 2;
 
-/** For code that must wait until its change is on disk. */
 export type SavedTables = Pick<Metadata, 'saved'>;
 
 export interface MetadataTables {
@@ -67,11 +66,13 @@ export interface MetadataTables {
 export interface MetadataParts {
   readonly runtime: Runtime;
   readonly folder: string;
-  /** Asks the server to run the end-of-turn work in this turn, which calls `settle`. */
   readonly schedule: () => void;
 }
 
-/** A lower limit for writing the whole table, so that tenants cannot cause a long write per topic. */
+/**
+ * With several tenants, `topics.json` is rewritten for each change only up to this many topics. So no
+ * tenant can cause a long write for each topic that it creates.
+ */
 const SHARED_SMALL_TABLE = 100;
 
 /** Writes queue ids without quotes. RocketMQ reads quoted ids as strings, and then cannot register. */
@@ -92,7 +93,7 @@ export class Metadata {
 
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
   readonly #topics: TableFile<TopicConfigTable>;
-  /** Topics, their mappings, and groups, saved when they change. */
+  /** Tables that are saved as soon as they change. */
   readonly #settings: readonly (
     | TableFile<TopicConfigTable>
     | TableFile<TopicQueueMappingTable>
@@ -119,7 +120,7 @@ export class Metadata {
   readonly #usersFile: TableFile<UserTable>;
   /** This file exists only after the first upload. */
   readonly #tierFile: TableFile<TierCatalogTable>;
-  /** Those of `#usersFile` and `#tierFile` that existed when the offsets were last saved. */
+  /** `#usersFile` and `#tierFile`, each only if it existed when the offsets were last saved. */
   #expected: readonly Pick<TableFile<unknown>, 'isLost'>[] = [];
   /** This file exists only after the first lock. */
   readonly #locksFile: TableFile<LockOwners> | undefined;
@@ -173,7 +174,6 @@ export class Metadata {
     ];
   }
 
-  /** Loads all tables. Throws a `StoreError` if one cannot be read. */
   load(): void {
     for (const file of [...this.#settings, ...this.#offsets]) {
       try {
@@ -235,7 +235,7 @@ export class Metadata {
     if (failed !== undefined) throw failed;
   }
 
-  /** Saves offsets and locks at once. For a change that must survive a crash without a journal. */
+  /** Makes the next turn save offsets and locks. It is needed only if there is no journal. */
   noteUrgentOffsets(): void {
     this.#urgentOffsets++;
     this.#schedule();
@@ -251,9 +251,7 @@ export class Metadata {
     });
   }
 
-  /**
-   * Resolves when the current state of topics and groups is on disk; rejects with a `DiskError`.
-   */
+  /** Resolves when the current topics and groups are on disk; rejects with a `DiskError`. */
   saved(): Promise<void> {
     const waiting = Promise.withResolvers<void>();
     this.#waiting.push(waiting);

@@ -13,8 +13,8 @@ export function pageOf<V>(
 ): ReadonlyMap<string, V> {
   if (count <= 0) return table;
   const start = Math.max(0, first);
-  // Include a single last entry. RocketMQ never asks for a last page of one, so its slave would drop
-  // it.
+  // If only one entry would remain, add it to this page: a RocketMQ slave never asks for a last page
+  // with one entry.
   const size = table.size - start === count + 1 ? count + 1 : count;
   return new Map(take(table, size, start));
 }

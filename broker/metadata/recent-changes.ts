@@ -34,7 +34,6 @@ export class RecentChanges<V> extends Changes {
   readonly #table: ReadonlyMap<string, V>;
   readonly #wallMs: () => number;
   #generations: Generation[] = [];
-  /** Number of changes since the start. */
   count = 0;
 
   constructor(table: ReadonlyMap<string, V>, wallMs: () => number) {

@@ -75,12 +75,10 @@ export class TableFile<T> {
     return this.#file.isLost;
   }
 
-  /** Makes sure that the file will be created if it does not exist. */
   ensure(): void {
     if (!this.isWhole) this.#table.isUnsaved = true;
   }
 
-  /** Saves the table in the background; resolves with the error if that fails. */
   async save(): Promise<DiskError | undefined> {
     this.#isSaving = true;
     this.#table.isUnsaved = false;

@@ -66,7 +66,7 @@ export function tableLimit(option: Option, parts: TableLimitParts): TableLimit {
   };
 }
 
-/** By default, the queues of all topics have a limit too. */
+/** Limits the total number of queues, unless `topicsMax` is set. */
 export function queueLimit({ config, memoryBytes, noteRefusal }: TableLimitParts): TableLimit {
   const max = Math.floor(memoryBytes / MEMORY_PER_QUEUE);
   return (queues, name, creator) => {

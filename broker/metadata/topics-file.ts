@@ -36,7 +36,7 @@ export interface TopicsFileParts extends FileParts {
   readonly clock: Clock;
   /** Returns the changes since the last call. */
   readonly takeChange: () => Pick<TopicChange, 'changed' | 'removed'>;
-  /** Up to this many topics, the table is always written as a whole. */
+  /** Replaces `SMALL_TABLE`, unless it returns undefined. */
   readonly smallTable?: () => number | undefined;
 }
 
@@ -45,10 +45,7 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
   readonly #whole: MetadataFile<TopicConfigTable>;
   /** New lines go to the first file. */
   #lines: readonly [LineFile, LineFile];
-  /**
-   * The version on disk, including the lines. If undefined, the next save must write the whole
-   * table.
-   */
+  /** The version on disk, including the lines. If undefined, the next save writes the whole table. */
   #saved: DataVersion | undefined;
   /** The newest table, if `topics.json` does not have all of it. */
   #behind: TopicConfigTable | undefined;
@@ -161,9 +158,7 @@ export class TopicsFile implements SavedFile<TopicConfigTable> {
   }
 }
 
-/**
- * Applies the changes to `content`. Returns `content` itself if none of them continues its version.
- */
+/** Applies the changes to `content`. Returns `content` itself if none continues its version. */
 function follow(content: TopicConfigTable, changes: readonly TopicChange[]): TopicConfigTable {
   const byVersion = new Map(changes.map((change) => [keyOf(change.from), change]));
   const topics = new Map(content.topicConfigTable);

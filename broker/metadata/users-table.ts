@@ -1,4 +1,4 @@
-/** One of the tables of `gantry-users.json`. Each is a table of the journal too. */
+/** One of the tables in `gantry-users.json`. The metadata journal replicates each of them. */
 import { changeState } from '../../runtime/mod.ts';
 import { Changes } from './recent-changes.ts';
 

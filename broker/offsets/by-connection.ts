@@ -1,4 +1,4 @@
-/** Values by connection and key. When the table is full, the connection with most entries loses them. */
+/** Values by connection and key. If the table is full, the connection with the most loses them all. */
 interface Connection {
   readonly closed: boolean;
 }

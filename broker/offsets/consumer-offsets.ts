@@ -29,9 +29,7 @@ export interface VersionOffsets extends Readonly<Record<ConsumerVersion, Queues>
   at: number;
 }
 
-/**
- * The version in the file increases once per this many commits (`consumerOffsetUpdateVersionStep`).
- */
+/** Commits per increase of the table's version (RocketMQ's `consumerOffsetUpdateVersionStep`). */
 const COMMITS_PER_VERSION = 500;
 
 /** Learns of changes, so that commits at a slave can be merged with the offsets of its master. */
@@ -78,8 +76,8 @@ export class ConsumerOffsets {
   }
 
   /**
-   * The number of committed offsets, or of pulled queues if that is larger, with `perKey` more for
-   * each pair of a topic and a group. It visits all keys.
+   * The number of committed offsets, or of pulled queues if that is larger. Each pair of a topic and a
+   * group adds `perKey`. It visits all keys.
    */
   count(perKey: number): number {
     return Math.max(countQueues(this.#committed, perKey), countQueues(this.#pulled, perKey));
@@ -96,7 +94,6 @@ export class ConsumerOffsets {
     return Math.max(this.#topics.get(group)?.size ?? 0, this.#pulledTopics.get(group)?.size ?? 0);
   }
 
-  /** Whether the group has any kind of offsets for the topic. */
   isReading(topic: string, group: string): boolean {
     return this.#groups.get(topic)?.has(group) === true;
   }
@@ -151,10 +148,7 @@ export class ConsumerOffsets {
     return this.#pulled.get(keyOf(topic, group)) ?? new Map<number, number>();
   }
 
-  /**
-   * Sets the offset of a group at the request of an operator. Commits of its members are ignored
-   * until they know the new offset.
-   */
+  /** Sets a group's offset for an operator. Members' commits are ignored until they learn of it. */
   reset(topic: string, group: string, queueId: number, offset: number): void {
     changeState(() => {
       this.commit(topic, group, queueId, offset);
@@ -197,7 +191,6 @@ export class ConsumerOffsets {
     this.#setVersions(keyOf(topic, group), undefined);
   }
 
-  /** `logEnd` is the end of the log now. */
   commitVersion(place: GroupQueue, version: ConsumerVersion, offset: number, logEnd: number): void {
     const key = keyOf(place.topic, place.group);
     const versions = this.#versions.get(key);
@@ -208,7 +201,7 @@ export class ConsumerOffsets {
     this.isUnsaved = true;
   }
 
-  /** After the log was truncated, resets the canary offsets recorded since to the committed offsets. */
+  /** Call it after a truncation to `logEnd`. Discards the canary offsets that were recorded later. */
   forgetVersionsAfter(logEnd: number): void {
     for (const [key, { at, messages }] of this.#versions) {
       if (at > logEnd) this.beginVersions(...halvesOf(key), messages);
@@ -257,9 +250,7 @@ export class ConsumerOffsets {
     });
   }
 
-  /**
-   * Called when a group is deleted but its committed offsets are kept in case it is created again.
-   */
+  /** Called when a group is deleted but keeps its committed offsets, in case it is created again. */
   forgetPulls(group: string): void {
     for (const key of this.#keysOf(group)) {
       if (this.#resets.has(key)) this.changes.note(key);
@@ -295,12 +286,12 @@ export class ConsumerOffsets {
     return { dataVersion: this.#version, offsetTable: this.#committed };
   }
 
-  /** The resets that their groups have not been told yet, for the file; undefined if there is none. */
+  /** The resets that their groups have not learned of yet; undefined if there are none. */
   get pendingResets(): ConsumerOffsetTable['pendingResets'] {
     return this.#resets.size === 0 ? undefined : this.#resets;
   }
 
-  /** The members of the file that `toBody` leaves out. */
+  /** The JSON members of `consumerOffset.json` that `toBody` leaves out. */
   get onlyInFile(): Partial<ConsumerOffsetTable> {
     const versions = this.#versions.size === 0 ? undefined : this.#versions;
     return { pendingResets: this.pendingResets, versions, ...this.lossTables.toBody() };

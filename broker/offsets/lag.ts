@@ -56,7 +56,7 @@ interface Reader {
   readonly hasMembers: boolean;
 }
 
-/** `undefined` when the measurement turns to the next group, which may have no lag. */
+/** `undefined` marks a pause before each group, because many groups may yield no reader. */
 type Step = Reader | undefined;
 
 /** One measurement, which advances only as far as somebody reads it. */
@@ -67,7 +67,6 @@ interface Measurement {
   next: Reader[];
   load: Promise<void> | undefined;
   atMs: number;
-  /** Number of groups without members that were omitted because there are too many. */
   groupsLeftOut: number;
 }
 
@@ -132,7 +131,7 @@ export class Lags {
     return true;
   }
 
-  /** Measures the next readers. After a load, store times are cached, or its error is thrown here. */
+  /** Measures the readers in `next`. After a load, it reads synchronously and throws any disk error. */
   #measureAll(measurement: Measurement): void {
     const { clock, store } = this.#parts;
     const { load, next } = measurement;
@@ -231,7 +230,6 @@ function* pausesOf(measurement: Measurement): Generator<undefined | Promise<void
 
 function ignore(): void {}
 
-/** The union of two lists, each of which has no duplicates. */
 function* eachOnce(few: readonly string[], many: readonly string[]): Generator<string> {
   const seen = new Set(few);
   yield* few;

@@ -1,7 +1,7 @@
-/** Decides from which log offset on, and for how long, a master checks consumers' offsets. Pure. */
+/** Pure functions that decide from which log offset, and how long, a master checks consumer offsets. */
 import { generationOf, type LossEntry } from '../../protocol/bodies/mod.ts';
 
-/** Within a site, running consumers find the new master long before this time has passed. */
+/** How long the checks last after a loss within a site. Consumers find the new master much sooner. */
 const WATCH_MS = 600_000;
 
 /** A master has taken over with a log that may lack messages which consumers have read. */
@@ -61,7 +61,7 @@ export function lossAfter(
   };
 }
 
-/** Returns generation 0 without sites, even if the epoch is large, as DLedger's terms are. */
+/** The generation is 0 if the group has no second site, even for large epochs such as DLedger's. */
 function findGeneration(before: LossEntry, { epochs, state, switchedGeneration }: Takeover) {
   if (state.saved.siteName === undefined) return { generation: 0, isPromotion: false };
   const generation = Math.max(0, generationOf(epochs.all.at(-1)?.epoch ?? 0));

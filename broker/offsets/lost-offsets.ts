@@ -135,7 +135,6 @@ export class LostOffsets {
     return this.#checks?.commits.find(place) ?? this.#parts.offsets.find(topic, group, queueId);
   }
 
-  /** Like `commitUnlessReset`, with `limitCommit`. */
   commit(place: GroupQueue, offset: number, connection: ServerConnection): void {
     const limited = this.limitCommit(place, offset, connection);
     this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);

@@ -31,7 +31,6 @@ export interface OffsetParts {
       sender: { connection: ServerConnection; fields: WireFields },
     ): boolean;
   };
-  /** Whether this is a replica that is still copying offsets. */
   readonly isCatchingUp: () => boolean;
   readonly store: SearchStore;
 }

@@ -97,7 +97,6 @@ export class OffsetLimit {
   }
 }
 
-/** Caches the result of a count for a moment, because the count visits a whole table. */
 function recounted(clock: TableLimitParts['clock'], count: () => number): () => number {
   let result = 0;
   let untilMs = 0;

@@ -40,9 +40,7 @@ export class BackupKeys {
     return ids.filter((id) => !this.#users.keyIds.includes(id));
   }
 
-  /**
-   * The last backup of any group. A new group with no key file learns from it if backups are encrypted.
-   */
+  /** The cluster's last backup. It tells a new group without keys whether backups are encrypted. */
   async findLastOfCluster(bucket: Bucket, { cluster, id }: Origin): Promise<Backup | undefined> {
     if (this.file.path !== '') return undefined;
     try {

@@ -23,9 +23,7 @@ export class VoteFile {
     this.#path = `${config.storePathRootDir}/dledger-${config.dLegerSelfId}/currterm`;
   }
 
-  /**
-   * `logTerm` is the term of the log's last entry. The saved term may be lower: RocketMQ never syncs.
-   */
+  /** `logTerm` is the last entry's term. The saved term may be lower, as RocketMQ never syncs it. */
   load(logTerm: number): Vote {
     finishReplacing(this.#disk, this.#path);
     const { entries } = parseProperties(readText(this.#disk, this.#path));

@@ -207,9 +207,7 @@ export class MetadataJournal implements LogTable {
     this.forgetSnapshot();
   }
 
-  /**
-   * Throws `DiskError` while a record awaits repair; if `isLossAccepted`, for `REPAIR_MS_MAX` at most.
-   */
+  /** Throws `DiskError` while a record awaits repair; if `isLossAccepted`, up to `REPAIR_MS_MAX`. */
   prepareToLead(isLossAccepted: boolean): void {
     const { clock, store } = this.#parts;
     if (this.#isMaster || !this.isOn) return;

@@ -206,9 +206,7 @@ export class TableReader {
     return true;
   }
 
-  /**
-   * The end offset of the source's queue. Creates no topic. Calls `restart` if the topic was deleted.
-   */
+  /** The end offset of the source's queue. Creates no topic. Restarts the reader after a deletion. */
   #endOf(source: Source): number {
     const { store } = this.#parts;
     const { next, queue, topic } = source;

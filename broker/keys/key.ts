@@ -42,9 +42,7 @@ export class Key {
     return Uint8Array.from(this.#secret);
   }
 
-  /**
-   * Returns an HMAC of a checksum. A bare checksum would let a reader test guesses of the plain text.
-   */
+  /** Returns an HMAC of a checksum. A bare checksum would let a reader test guesses of the text. */
   hide(sum: string): string {
     return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');
   }

@@ -65,9 +65,7 @@ export class SendLimits {
     return this.#accounts.all.size > 0 && sent.includes(SENDER_NAME);
   }
 
-  /**
-   * The check for the fast paths. Also false if a sender must be recorded: fast paths cannot do that.
-   */
+  /** The check for the fast paths. They cannot record a sender, so it is false if that is needed. */
   hasCredit(topic: Named, userName: string): boolean {
     if (this.#accounts.all.size === 0) return true;
     if (this.findSender(topic, userName) !== undefined) return false;

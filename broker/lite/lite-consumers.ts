@@ -147,9 +147,7 @@ export class LiteConsumers {
     attemptAll(this.held.all());
   }
 
-  /**
-   * Call it after a group's offset was set. Returns false unless `name` is a lite topic of the group.
-   */
+  /** Call it after a group's offset was set. Returns false if `name` is no lite topic of the group. */
   restart(name: string, groupName: string): boolean {
     const [parent, liteTopic = ''] = splitLiteQueue(name) ?? [];
     const bound = groupAttribute(this.parts.groups.peek(groupName), 'lite.bind.topic');

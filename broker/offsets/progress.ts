@@ -23,7 +23,7 @@ export interface Progress {
  */
 export type PoppedProgress = Omit<Progress, 'queue' | 'brokerOffset'>;
 
-/** The part of `pop/` that is needed here. That folder depends on this one, so it cannot be imported. */
+/** The part of `pop/` that is needed here. An import would create a cycle. */
 export interface PopProgressPort {
   hasPopped(topic: string, group: string): boolean;
   findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined;
@@ -47,7 +47,6 @@ export function isSubscribed(
   );
 }
 
-/** All queues of a topic, including those that never had messages. */
 export function queuesOf({ queuesMax, stored }: Topic): ConsumeQueue[] {
   const queues: ConsumeQueue[] = [];
   for (let queueId = 0; queueId < queuesMax; queueId++) queues.push(stored.queue(queueId));
@@ -82,8 +81,8 @@ export function progressIn(
 }
 
 /**
- * Whether the queue still has its first message. Tiered messages do not count, so that a new group
- * does not begin with months of them.
+ * Whether the queue still has its first message. Tiered messages do not count, so that a new group does
+ * not begin with months of old messages.
  */
 export function isYoung(queue: ConsumeQueue): boolean {
   return queue.servedFrom <= 0 && (queue.topic.cleanup?.tier === undefined || queue.minOffset <= 0);

@@ -23,7 +23,7 @@ import type { QueueEnds } from './queue-ends.ts';
 import { Readers } from './readers.ts';
 import type { SavedCommits } from './saved-commits.ts';
 
-/** A client that is moved back may keep its pulled messages, and commit their offsets for this long. */
+/** After a client is moved back, it may commit offsets of messages that it kept, for this long. */
 const STALE_COMMITS_MS = 30_000;
 
 interface ReaderChecksParts {
@@ -45,7 +45,6 @@ export interface SetBack {
   readonly to: number;
 }
 
-/** The pull from `offset` is answered with `nextOffset`. */
 export interface PullAnswer {
   readonly offset: number;
   readonly nextOffset: number;
@@ -116,7 +115,6 @@ export class ReaderChecks {
     this.#lookups.set(reader, key, { ...this.#lookups.find(reader, key), ...lookup });
   }
 
-  /** Returns `offset`, or a lower offset if committing it could skip messages. */
   limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
     const { commits, ends } = this.#parts;
     const committed = commits.find(place) ?? 0;
@@ -213,7 +211,6 @@ export class ReaderChecks {
     return { last: to, next: to, setBack, staleUntilMs: clock.monotonicMs() + staleMs };
   }
 
-  /** The offset from which a consumer that asks for `offset` skips nothing. */
   #startOf(place: GroupQueue, offset: number, progress: Progress): number {
     const { ends, offsets } = this.#parts;
     if (typeof progress === 'number') {

@@ -2,7 +2,8 @@
  * Lowers the commits from before a loss to the ends of their queues. The file of offsets may be newer
  * than the log, and a group that is not running would not be corrected by its pulls.
  *
- * This takes many turns. So the checks read each commit through `find`, which corrects it first.
+ * Correcting all commits takes many turns. So the checks read each commit through `find`, which
+ * corrects that commit first.
  */
 import { halvesOf, isSystemTopic } from '../../protocol/mod.ts';
 import {
@@ -30,7 +31,7 @@ interface SavedCommitsParts {
 export class SavedCommits {
   readonly #parts: SavedCommitsParts;
   readonly #job: SlicedJob;
-  /** While the job runs: the end of the log at the loss, and the commits that are done. */
+  /** While the job runs: the end of the log at the loss, and the commits that were checked. */
   #correction: { readonly logEnd: number; readonly done: Set<string> } | undefined;
 
   constructor(parts: SavedCommitsParts) {

@@ -2,7 +2,7 @@
  * The offset checks after a loss within a site. No member of a group stays at the former master. So one
  * valid pull shows that the group reads this log, and ends the group's checks in that queue.
  *
- * When the table is full, the checks of further groups do not end early.
+ * At most `entriesMax` pairs of group and queue are remembered. The checks of further pairs go on.
  */
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import { type GroupQueue, keyOf } from './group-queue.ts';

@@ -112,7 +112,6 @@ export const restoring = {
   }),
 };
 
-/** The options of a bucket besides its endpoint. */
 export function bucketOptions<Use extends string>(use: Use, purpose: string) {
   const doc = (name: string): string => `As \`backup${name}\`, for ${purpose}.`;
   const rows = {

@@ -1,6 +1,4 @@
-/**
- * Delay levels: a message requests one by its number, and the options define how long each one is.
- */
+/** Delay levels. A message requests a level by number, and `messageDelayLevel` defines its delay. */
 import { Failure, PROPERTY, type PropertyLookup, rememberingLast } from '../../protocol/mod.ts';
 
 const UNITS_MS: Readonly<Record<string, number>> = {

@@ -1,4 +1,4 @@
-/** Times and cron expressions in options. Both mean the same in every time zone. Pure. */
+/** Pure functions for times and cron expressions in options. The local time zone has no effect. */
 import { Cron } from 'croner';
 
 const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)$/i;
@@ -18,7 +18,6 @@ export function showTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-/** Whether `text` is a cron expression that matches some time. */
 export function isSchedule(text: string): boolean {
   try {
     return FIELDS.test(text) && Number.isFinite(nextScheduled(text, 0));
@@ -28,7 +27,6 @@ export function isSchedule(text: string): boolean {
   }
 }
 
-/** The first time after `afterMs` that matches; infinite if there is none. */
 export function nextScheduled(schedule: string, afterMs: number): number {
   const next = new Cron(schedule, { utcOffset: 0 }).nextRun(new Date(afterMs));
   return next?.getTime() ?? Number.POSITIVE_INFINITY;

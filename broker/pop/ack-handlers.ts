@@ -82,7 +82,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
   };
 }
 
-/** Checks the request. At the queue's end offset, RocketMQ accepts an ack but no change of time. */
+/** Checks the request. As in RocketMQ, only an acknowledgement may name the queue's end offset. */
 function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
   const { consumerGroup, offset, queueId } = header;
   const topic = storedTopicOf(header);
@@ -124,12 +124,12 @@ function loadStart({ store }: PopParts, queue: ConsumeQueue): number {
   return start === LOADING ? 0 : start;
 }
 
-/** The topic that holds the message. Clients that predate `%RETRY%group+topic` name the popped topic. */
+/** The topic that holds the message. Clients older than `%RETRY%group+topic` name its parent. */
 function storedTopicOf({ consumerGroup, extraInfo, topic }: OneMessage): string {
   return findPopHandle(extraInfo)?.retry === 2 ? realTopicOf(topic, consumerGroup, 2) : topic;
 }
 
-/** Refuses another group's retry topic. A forged receipt handle could name it, with a proxy's rights. */
+/** Refuses another group's retry topic, which a forged receipt handle could reach through a proxy. */
 function requireOwnRetries({ config, offsets }: PopParts, topic: string, group: string): void {
   if (!config.authorizationEnabled || !isRetryTopic(topic) || offsets.isReading(topic, group)) {
     return;
@@ -165,7 +165,7 @@ function acknowledge(
   }
 }
 
-/** Moves the message to a checkpoint of its own, which begins at its offset. */
+/** Moves the message to a new checkpoint that holds only this message. */
 function changeCheckpoint(
   { parts }: PopService,
   state: PopState,
@@ -212,7 +212,7 @@ function changeLock(
   };
 }
 
-/** An acknowledgement that is not flushed or replicated in time gets the same code as such a send. */
+/** The failure for a late acknowledgement. It has the code of a send with the same timeout. */
 function lateAck({ store }: PopParts): () => Failure {
   const { appendedEnd } = store;
   return () =>

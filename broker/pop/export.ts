@@ -58,7 +58,6 @@ export class Export {
     this.#reviveTopic = reviveTopic(parts.config.brokerClusterName);
   }
 
-  /** Whether RocketMQ's formats have the whole state. */
   get isSettled(): boolean {
     const { acked, added, moved } = this.#state.unexported;
     const missing = acked.size + added.size + moved.size + this.#positions.size;
@@ -87,7 +86,7 @@ export class Export {
       mayBegin ? Math.ceil(moved.size / ITEMS_PER_SLICE) : 1,
       1,
     );
-    // Each slice leaves only what the later slices can handle, so the loop ends even under load.
+    // Each slice leaves no more work than the later slices can do, so the loop ends even under load.
     for (let later = slices - 1; later >= 0; later--) {
       const isNoted = this.#storeNotes(later * NOTES_PER_SLICE);
       if (this.#journal.hasWork) this.#journal.write();

@@ -113,7 +113,10 @@ export function* importLocks({ offsets, orders, topics }: PopParts, state: PopSt
   );
 }
 
-/** Searches in the order in which notes move between topics, to miss none. Undefined ends a step. */
+/**
+ * Yields the notes in the order in which they move between topics, so that none is missed. It yields
+ * undefined to end a step.
+ */
 function* pendingNotes(
   parts: PopParts,
   reader: MessageReader,
@@ -204,7 +207,7 @@ function offsetsOf({ isCheckpoint, ao = -1, aol, d, n = 0, so }: FoundNote): rea
   return Array.from({ length }, (_, index) => so + (d?.[index] ?? index));
 }
 
-/** Finishes the checkpoints that RocketMQ has revived. It writes no note then, and only commits. */
+/** Finishes the checkpoints that RocketMQ has revived. For those, RocketMQ only commits an offset. */
 function* finishRevived(
   state: PopState,
   pending: ReadonlySet<Checkpoint>,

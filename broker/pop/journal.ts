@@ -69,7 +69,6 @@ export class Journal {
   neededFrom: number = Number.MAX_SAFE_INTEGER;
   #from = 0;
   #rewrite: Rewrite | undefined;
-  /** What `neededFrom` becomes when the rewrite is complete. */
   #neededAfterRewrite = 0;
   #changesLeft = REWRITE_CHANGES;
   #rewrittenMs: number;
@@ -176,7 +175,7 @@ export class Journal {
     schedule();
   }
 
-  /** Yields each queue, then its checkpoints. For a queue that it removes as unneeded, yields undefined. */
+  /** Yields each queue, then its checkpoints. Removes unneeded queues, and yields undefined for them. */
   *#visitAll(nowMs: number): Generator<Item | undefined> {
     for (const queue of this.#state.queues()) {
       const isPruned = this.#state.prune(queue, nowMs);
@@ -196,7 +195,7 @@ export class Journal {
     this.#changesLeft = REWRITE_CHANGES + 3 * items;
   }
 
-  /** Appends a record even if nothing has changed. False if the store refuses: changes stay unsaved. */
+  /** Appends a record even if nothing has changed. Returns false if the store refuses it. */
   write(): boolean {
     return !this.#isClosed && this.#parts.store.hasReserve && this.#appendAll();
   }
@@ -257,7 +256,7 @@ export class Journal {
     const json = `{"from":${from},"neededFrom":${neededFrom},"notesEnd":${notesEnd},"entries":${formatEntries(items)}}`;
     const record = ownRecord(this.#parts, topic, Buffer.from(json));
     if (storeMessage(intake, record) !== 'stored') return false;
-    // Undo the append if it caused a failed write, which lost messages that this record relies on.
+    // If the append caused a failed write, undo it: messages that this record relies on are lost.
     if (this.#isClosed) intake.rollBack(intake.output.logOffset);
     return !this.#isClosed;
   }

@@ -1,6 +1,6 @@
 /**
  * The lock of an ordered pop on its queue, in the format of `consumerOrderInfo.json`. The group gets
- * nothing more from the queue until each popped message is acknowledged or visible again. Pure.
+ * nothing more from the queue until each popped message is acknowledged or visible again.
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { bitsOf, offsetsIn, POP_MESSAGES_MAX } from './message-bits.ts';
@@ -44,7 +44,7 @@ export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boole
   return { ...lock, cm: (lock.cm | bitsOf(offsetsOf(lock), isAcked)) >>> 0 };
 }
 
-/** If a message is suspended, the next delivery of the messages after it is not a retry either. */
+/** Sets when a message is visible again. `isSuspended` also applies to the messages after it. */
 export function lockAfterChange(
   lock: OrderInfo,
   offset: number,

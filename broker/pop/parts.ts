@@ -48,6 +48,5 @@ export interface PopParts {
   readonly admission: Pick<Admission, 'whyUnsafe'>;
   readonly delivered: Pick<DeliveryCounts, 'pulled' | 'spans'>;
   readonly logTables: LogTables;
-  /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
 }

@@ -24,9 +24,7 @@ export interface Poll {
   readonly connection: ServerConnection;
   readonly filter: FilterKind;
   readonly filterLength: number;
-  /**
-   * Searches again. If the poll keeps waiting, returns the milliseconds until it should search again.
-   */
+  /** Searches again. If the poll keeps waiting, returns the milliseconds until its next search. */
   attempt(): 'ended' | number;
   giveUp(): void;
 }
@@ -40,7 +38,6 @@ interface Line {
   readonly topics: readonly string[];
   /** The oldest first. */
   readonly polls: Set<HeldPoll>;
-  /** The kind of filter of the line's newest poll. */
   filter: FilterKind;
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }

@@ -100,7 +100,7 @@ export function queueOffsetsOf(records: Buffer): number[] {
   return offsets.slice();
 }
 
-/** How often each message was delivered before, followed by the lowest count, for old clients. */
+/** Formats how often each message was delivered before. Old clients need the lowest count too. */
 function countsOf({ o, oc = new Map<number, number>() }: OrderInfo, queueId: number): string[] {
   const lowest = oc.size < o.length ? 0 : Math.min(...oc.values());
   return [

@@ -46,7 +46,7 @@ interface Polling extends Pick<Request<Table, Names>, 'connection'> {
 /** A request waits this long for a read from disk, even if it does not wait for new messages. */
 const LOAD_WAIT_MS = 1000;
 const INIT_MODE_MIN = 0;
-/** If more than this is waiting to be sent to a client, each of its pops gets only one message. */
+/** If more than this many bytes wait to be sent to a client, each of its pops gets one message. */
 const UNSENT_BYTES_MAX = 4_194_304;
 
 export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
@@ -201,7 +201,6 @@ function peekSearch(
   };
 }
 
-/** Answers with what `search` finds now, or as soon as it finds something. */
 function poll<T>(
   pop: PopService,
   { name, header, connection }: Polling,

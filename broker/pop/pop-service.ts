@@ -1,6 +1,6 @@
 /**
- * POP as the rest of the broker sees it. A master loads the state if its store has POP data, or else at
- * the first request. A broker without POP consumers runs no timers for POP.
+ * The service for POP consumers. A master loads the state if its store has POP data, or else at the
+ * first request. A broker without POP consumers runs no timers for POP.
  */
 
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
@@ -132,7 +132,7 @@ export class PopService implements LogTable {
     for (const change of this.#deferred.splice(0)) change();
   }
 
-  /** Turns on or off that a configured slave serves pops while its master is down. */
+  /** Starts or stops serving pops on a configured slave whose master is down. */
   standIn(isWanted: boolean): void {
     if (isWanted) this.#standIn ??= new StandIn(this.parts);
     if (isWanted || this.#standIn === undefined) return;
@@ -210,7 +210,6 @@ export class PopService implements LogTable {
     return this.state?.findQueues(topic, group) !== undefined;
   }
 
-  /** Undefined if the group does not pop from this queue. */
   findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined {
     const queue = this.state?.findQueues(topic, group)?.get(queueId);
     if (queue === undefined || (queue.next === undefined && queue.inflight === 0)) return undefined;

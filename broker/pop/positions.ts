@@ -51,7 +51,7 @@ export function readStarts(parts: PopParts, { startsAtEnd, topic }: Reader): voi
   parts.store.readEach(queueIds, (id) => firstOffset(parts, topic.stored.queue(id), startsAtEnd));
 }
 
-/** If `skips`, uses RocketMQ's rule: read all of a young queue, otherwise start at the last message. */
+/** If `skips`, follows RocketMQ: start at 0 if that message is in memory, else at the last message. */
 function firstOffset(parts: PopParts, queue: ConsumeQueue, skips: boolean): number {
   const { config, role, store } = parts;
   if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.servedFrom;

@@ -20,7 +20,7 @@ export interface Addressed {
 }
 
 interface Timed {
-  /** 0 means now. */
+  /** When the client created the request; 0 means now. */
   readonly bornTime?: number | undefined;
   readonly pollTime: number;
 }
@@ -38,7 +38,6 @@ export type Filter = Pick<QueueQuery, 'matches' | 'accepts'>;
 
 export const NO_FILTER: Filter = { matches: undefined, accepts: undefined };
 
-/** Returns the topic if the group may read it. */
 export function requireReadable(
   parts: CheckParts,
   addressed: Addressed,
@@ -88,7 +87,6 @@ export function requireInTime(parts: CheckParts, request: Timed): void {
   );
 }
 
-/** How long the request may wait for messages from now on. */
 export function waitMsOf(parts: CheckParts, request: Timed): number {
   return Math.min(timeLeftMs(parts, request) - EARLY_MS, POLL_MS_MAX, waitMsMaxOf(parts.config));
 }
@@ -125,7 +123,7 @@ export function requireFilter(
   );
 }
 
-/** Pops read physical queues. So they cannot select one logical queue, which may have several. */
+/** Pops read physical queues. So they cannot select one logical queue, which may span several. */
 function whyUnsupported(
   topic: Topic,
   { consumerGroup: group, order, queueId }: Addressed,

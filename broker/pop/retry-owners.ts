@@ -42,7 +42,6 @@ export class RetryOwners {
     return owners.length === 1 && owners[0] === group;
   }
 
-  /** Whether the POP group owns the topic, or can take it. */
   mayUse(retries: string, group: string): boolean {
     const { config, offsets } = this.#parts;
     if (offsets.isReading(retries, group)) return true;

@@ -44,7 +44,7 @@ export class Revive {
   readonly #ifLoaded: LoadingReader;
   readonly #onLoaded: () => void;
   #isTierLoading = false;
-  /** `TIER_MS` after the start of the running load, or after a failure. */
+  /** `TIER_MS` after the running tier read began, or after the last one failed. */
   #tierUntilMs = 0;
 
   /** `onLoaded` is called when `run` may be able to go on. */
@@ -56,7 +56,7 @@ export class Revive {
     this.#ifLoaded = parts.store.coldReader.openReader(onLoaded);
   }
 
-  /** Does one turn's share of what is due. False if it has to wait for the store. */
+  /** Copies as many due messages as one turn allows. Returns false if it must wait for the store. */
   run(): boolean {
     const { clock, diskShares, random, store } = this.#parts;
     if (this.#isTierLoading && clock.monotonicMs() < this.#tierUntilMs) return false;

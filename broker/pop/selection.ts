@@ -79,9 +79,7 @@ const MISSES_MAX = 16;
  */
 const CHECKPOINTS_ASSURED = 16;
 const CHECKPOINTS_RESERVE = 25_000;
-/**
- * Delay before the next search of a queue that is in repair, or has too many messages in flight.
- */
+/** Delay before the next search of a queue that is in repair, or has too many messages in flight. */
 const AGAIN_MS = 100;
 const PATIENCE_MS = 500;
 const SEEDS = 2 ** 30;
@@ -95,7 +93,6 @@ export class Selection {
   againMs: number = Number.POSITIVE_INFINITY;
   /** Set if a queue is loading messages that may belong in this selection. */
   loading: Loading | undefined;
-  /** Set if the group has a canary. */
   readonly assignment: Assignment | undefined;
   readonly #parts: PopParts;
   readonly #polls: Selecting['polls'];
@@ -110,7 +107,7 @@ export class Selection {
   #isIncomplete = false;
   #messages = 0;
   #misses = 0;
-  /** The versions in the queue that is being read. */
+  /** The stable and canary positions in the queue that is being read. */
   #versions: PoppedVersions | undefined;
 
   constructor(
@@ -126,8 +123,8 @@ export class Selection {
     this.#before = before;
     const { client, group, topic } = options;
     this.assignment = client && parts.canaries.assign(group, topic.name, client.id);
-    // Search again soon, so that a waiting canary is seen alive, and a stable consumer notices its
-    // death.
+    // Search again soon, so that a waiting canary counts as alive, and stable consumers notice a dead
+    // canary.
     if (this.assignment !== undefined) this.#retryAfter(ASSIGN_AGAIN_MS);
     this.#seed = before?.seed ?? parts.random.below(SEEDS);
     this.#isByPriority = this.#drawsPriority();

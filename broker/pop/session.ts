@@ -72,7 +72,7 @@ export class Session implements ServedSession {
     this.#exporting = new SlicedJob(parts.clock);
   }
 
-  /** Adds to the journal's state what other tables know. `committed` has offsets by `topic@group`. */
+  /** Completes the journal's state from other tables. `committed` has offsets by `topic@group`. */
   *complete(
     committed: ReadonlyMap<string, ReadonlyMap<number, number>>,
     mayBeForeign: boolean,

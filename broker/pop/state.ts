@@ -121,7 +121,7 @@ export class PopState {
     return undefined;
   }
 
-  /** Moves `firstDue` back to `dueMs`, so that other checkpoints come first. This is not journaled. */
+  /** Postpones `firstDue` until `dueMs`, so that other checkpoints come first. Not journaled. */
   postponeFirst(dueMs: number): void {
     const first = this.firstDue as Checkpoint;
     first.dueMs = dueMs;
@@ -154,7 +154,6 @@ export class PopState {
     return this.#queues.get(`${topic}@${group}`);
   }
 
-  /** Created if missing. */
   queue(topic: string, group: string, queueId: number): GroupQueue {
     const key = `${topic}@${group}`;
     const queues = this.#queues.get(key) ?? new Map<number, GroupQueue>();

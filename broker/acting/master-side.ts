@@ -29,7 +29,7 @@ import type { LightOffsets } from './slave-commits.ts';
 const TICK_MS = 100;
 const ASK_MS = 1000;
 const WARN_MS = 10_000;
-/** How long to look for slaves. A running slave registers again within this time. */
+/** How long to look for slaves. A running slave registers with a restarted name server in this time. */
 const SEARCH_MS = 15_000;
 
 const WAITS = 'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline';
@@ -96,7 +96,6 @@ export class MasterSide implements OffsetWatcher {
     this.#parts.offsets.watcher = undefined;
   }
 
-  /** Throws a `Failure` if the slave must catch up first. */
   take(header: RequestHeader<Requests, 'TAKE_SLAVE_PROGRESS'>, progress: SlaveProgress): void {
     const { escaped, journal, lightOffsets, log, onHalvesEscaped } = this.#parts;
     if (progress.commits.length > 0 && header.journalOffset <= this.#resetAt) {

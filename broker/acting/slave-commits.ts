@@ -117,7 +117,6 @@ export class SlaveCommits implements OffsetWatcher {
   }
 }
 
-/** Whether the master's offset was deleted, has gone back, or has reached the commit. */
 function isOverruled({ offset, masterOffset: before }: SlaveCommit, now: number | undefined) {
   if (now === before) return false;
   return now === undefined || now < (before ?? 0) || now >= offset;

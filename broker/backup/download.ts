@@ -102,7 +102,6 @@ async function* readAll(
   }
 }
 
-/** The size of the records stored up to `untilMs`, and whether a later record follows. */
 function cutAt(bytes: Buffer, untilMs: number): typeof WHOLE {
   const [record, view] = [new ScannedRecord(), viewOf(bytes)];
   for (let recordBytes = 0; ; ) {

@@ -105,7 +105,6 @@ export class Input {
     return Buffer.concat(parts);
   }
 
-  /** At least one byte, at most `bytesMax`. */
   async some(bytesMax: number): Promise<Buffer> {
     while (this.#left.length === 0) {
       const next = await this.#chunks.next();

@@ -53,7 +53,6 @@ export function canaryStateHandler(
   };
 }
 
-/** Undefined if the group has no canary, and has caught up in the topic. */
 function findState(parts: StateParts, group: string, topic: Topic): CanaryTopicState | undefined {
   const { canaries, findPopped, offsets } = parts;
   const { name, stored } = topic;

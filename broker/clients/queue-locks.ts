@@ -177,7 +177,6 @@ export class QueueLocks {
     return { groups: this.#groups };
   }
 
-  /** Removes expired locks. Called regularly, so that the table stays bounded. */
   async dropExpired(): Promise<void> {
     const now = this.#clock.monotonicMs();
     let visited = 0;

@@ -73,7 +73,6 @@ export class SubscriptionGroups {
     return created;
   }
 
-  /** Throws a `Failure` if creating the new groups among `wanted` would exceed a limit. */
   requireRoom(wanted: readonly WantedGroup[]): void {
     this.requireOfTenants(wanted);
     const fresh = wanted

@@ -21,7 +21,6 @@ export function isTagType(expressionType: string | undefined): boolean {
   return expressionType === undefined || expressionType === '' || expressionType === 'TAG';
 }
 
-/** Parses a TAG expression; undefined if it contains no tag. */
 export function tagSubscription(
   topic: string,
   stated: string | undefined,

@@ -74,7 +74,6 @@ export interface Core {
   readonly tables: Tables;
   readonly group: ReplicaGroup;
   readonly storing: Storing;
-  /** Undefined if timed messages are switched off. */
   readonly timers: Timers | undefined;
   readonly logTables: LogTables;
   readonly journal: MetadataJournal;

@@ -80,7 +80,6 @@ export class Controllers {
     }
   }
 
-  /** The brokers of the group, both in sync and out of sync. Rejects like `ask`. */
   async askForMembers() {
     const request = { header: {}, body: brokerNames.encode([this.#config.brokerName]) };
     const { body } = await this.ask(controllerRequests.CONTROLLER_GET_SYNC_STATE_DATA, request);

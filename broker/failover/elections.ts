@@ -305,7 +305,6 @@ export class ControllerElections implements Elections {
     this.contact = answer === undefined || answer instanceof NetworkError ? 'none' : 'master';
   }
 
-  /** Asks to elect any replica that is in sync, or only `successor`. */
   async #askForElection(successor?: number): Promise<void> {
     const brokerId = successor ?? this.#replication.ownId;
     const answer = await this.#controllers.ask(controllerRequests.CONTROLLER_ELECT_MASTER, {

@@ -145,7 +145,6 @@ export class TableReader {
     return this.#read(Number.POSITIVE_INFINITY) === 'done';
   }
 
-  /** Schedules a read. Call it when there may be new records. */
   wake(delayMs = 0): void {
     const { clock } = this.#parts;
     if (this.#timer !== undefined || !this.#isRunning || !this.#table.isFollowing()) return;

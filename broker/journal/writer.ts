@@ -112,7 +112,6 @@ export class Writer {
     return true;
   }
 
-  /** Appends one turn's share of a snapshot at each step. */
   *writeSnapshot(audience: Audience): SnapshotSteps {
     const { intake, store } = this.#parts;
     const append = (record: JournalRecord): boolean => this.append(record, audience) === 'stored';

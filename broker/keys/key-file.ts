@@ -83,7 +83,7 @@ export class KeyFile {
       : `but ${this.path} has only ${this.ids.join(', ')}. Add that key to it`;
   }
 
-  /** Returns whether the file has changed. An error keeps the old keys, and never quotes the file. */
+  /** Returns whether the file has changed. After an error, the old keys stay. Errors quote no line. */
   reload(): boolean {
     const text = this.#read();
     if (text === this.#text) return false;

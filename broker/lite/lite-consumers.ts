@@ -142,7 +142,6 @@ export class LiteConsumers {
     }
   }
 
-  /** Lets all pops check again whether they may wait. */
   wakeAll(): void {
     attemptAll(this.held.all());
   }

@@ -17,7 +17,6 @@ export interface GroupLag {
   readonly oldest: readonly LiteLag[];
 }
 
-/** A lite topic with unread messages, and the log offset of the first unread message. */
 interface Behind {
   readonly liteTopic: string;
   readonly consumerOffset: number;

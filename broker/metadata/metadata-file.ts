@@ -27,7 +27,6 @@ import {
 } from '../../store/mod.ts';
 import type { SavedFile } from './table-file.ts';
 
-/** Encodes and decodes a table; decoding throws `Failure`. */
 export interface TableCodec<T> {
   decode(bytes: Buffer): T;
   encodeInParts(table: NoInfer<T>): Iterable<Buffer>;

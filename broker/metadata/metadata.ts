@@ -128,7 +128,6 @@ export class Metadata {
   readonly #damage: DamageNote;
   readonly #schedule: () => void;
   #timer: Timer | undefined;
-  /** Set while a failed save waits for its retry. */
   #retry: Timer | undefined;
   #isSaving = false;
   #urgentOffsets = 0;
@@ -229,13 +228,12 @@ export class Metadata {
     return () => watches.every((isSaved) => isSaved());
   }
 
-  /** Resolves when the present offsets are on disk; rejects with a `DiskError`. */
   async saveOffsets(): Promise<void> {
     const failed = await this.#saveOffsets();
     if (failed !== undefined) throw failed;
   }
 
-  /** Makes the next turn save offsets and locks. It is needed only if there is no journal. */
+  /** Saves offsets and locks in this turn, so that a change survives a crash if there is no journal. */
   noteUrgentOffsets(): void {
     this.#urgentOffsets++;
     this.#schedule();

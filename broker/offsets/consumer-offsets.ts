@@ -58,7 +58,6 @@ export class ConsumerOffsets {
   readonly #wallMs: () => number;
   #version: DataVersion = noVersion;
   #commitsSinceVersion = 0;
-  /** Whether there are changes that `consumerOffset.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<Queues>;
   readonly lossTables = new LossTables(() => {
@@ -89,7 +88,6 @@ export class ConsumerOffsets {
     for (const entry of this.#pulled) if (!this.#committed.has(entry[0])) yield entry;
   }
 
-  /** The number of topics in which the group has committed, or pulled if that is larger. */
   countTopics(group: string): number {
     return Math.max(this.#topics.get(group)?.size ?? 0, this.#pulledTopics.get(group)?.size ?? 0);
   }

@@ -53,7 +53,6 @@ export function queuesOf({ queuesMax, stored }: Topic): ConsumeQueue[] {
   return queues;
 }
 
-/** The progress of a group in each readable queue of a topic, or only in the open queues. */
 export function progressIn(
   { offsets, pop }: ProgressParts,
   { config, name, queuesMax, stored }: Topic,

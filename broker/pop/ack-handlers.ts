@@ -124,7 +124,7 @@ function loadStart({ store }: PopParts, queue: ConsumeQueue): number {
   return start === LOADING ? 0 : start;
 }
 
-/** The topic that holds the message. Clients older than `%RETRY%group+topic` name its parent. */
+/** The topic that holds the message. Clients older than `%RETRY%group+topic` name the popped topic. */
 function storedTopicOf({ consumerGroup, extraInfo, topic }: OneMessage): string {
   return findPopHandle(extraInfo)?.retry === 2 ? realTopicOf(topic, consumerGroup, 2) : topic;
 }

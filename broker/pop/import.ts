@@ -149,7 +149,6 @@ interface FoundNote extends ReviveNote {
   readonly reviveQueueId: number;
 }
 
-/** Undefined unless the message is a note about a queue that exists. */
 function readNote(
   { metrics, topics }: PopParts,
   message: RecordView,

@@ -195,7 +195,7 @@ export class Journal {
     this.#changesLeft = REWRITE_CHANGES + 3 * items;
   }
 
-  /** Appends a record even if nothing has changed. Returns false if the store refuses it. */
+  /** Appends a record even if nothing has changed. After a refusal (false), the changes stay unsaved. */
   write(): boolean {
     return !this.#isClosed && this.#parts.store.hasReserve && this.#appendAll();
   }

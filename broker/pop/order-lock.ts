@@ -44,7 +44,7 @@ export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boole
   return { ...lock, cm: (lock.cm | bitsOf(offsetsOf(lock), isAcked)) >>> 0 };
 }
 
-/** Sets when a message is visible again. `isSuspended` also applies to the messages after it. */
+/** If `isSuspended`, the next delivery of this message and of the later ones counts as no retry. */
 export function lockAfterChange(
   lock: OrderInfo,
   offset: number,

@@ -47,7 +47,6 @@ export class Revive {
   /** `TIER_MS` after the running tier read began, or after the last one failed. */
   #tierUntilMs = 0;
 
-  /** `onLoaded` is called when `run` may be able to go on. */
   constructor(parts: PopParts, state: PopState, onLoaded: () => void) {
     this.#parts = parts;
     this.#state = state;

@@ -104,7 +104,6 @@ export class Session implements ServedSession {
     this.#arm();
   }
 
-  /** Returns false if the store refuses. */
   write(): boolean {
     const isStored = this.journal.write();
     this.#arm();

@@ -35,7 +35,7 @@ export const USER_QUOTAS = ['connections', ...RATE_QUOTAS] as const;
 export const userInfo = body({
   /** The user's tenant, without the field `given`. Set only in answers about a single user. */
   bounds: maybe(tenantInfo),
-  /** A client certificate with this name signs the user in. An update with `''` removes the name. */
+  /** A client certificate with this name signs the user in. To remove the name, set `''`. */
   certificateSubject: maybe(text),
   /** False if the user cannot sign in with a signature. Otherwise answers leave this field out. */
   hasPassword: maybe(bool),
@@ -50,7 +50,7 @@ export const userInfo = body({
   quota: maybe(quota),
   /** An update with an empty name removes the user from the tenant. */
   tenant: maybe(text),
-  /** `ISSUER:SUB` of the tokens that sign the user in. An update with `''` removes the subject. */
+  /** `ISSUER:SUB` of the tokens that sign the user in. To remove the subject, set `''`. */
   tokenSubject: maybe(text),
   userStatus: maybe(text),
   userType: maybe(text),
@@ -107,12 +107,12 @@ export type KnownGroup = BodyOf<typeof knownGroup>;
 
 export const brokerGroupList = codec(listOf(text));
 
-/** Changed users, for another broker group. The next request repeats `process` and `position`. */
+/** Changed users, for another broker group, which sends `process` and `position` back next time. */
 export const userChanges = body({
   brokerGroups: tableOf(knownGroup),
   groupsVersion: maybe(whole),
   hasMore: bool,
-  /** The broker group started empty, so a user that is missing there may still exist elsewhere. */
+  /** The sender's group started empty, so a user that it lacks may still exist in other groups. */
   isNew: bool,
   /** The id of the key with which the broker group encrypts passwords. */
   keyId: maybe(text),

@@ -42,7 +42,6 @@ export const heartbeatData = body({
 });
 export type HeartbeatData = BodyOf<typeof heartbeatData>;
 
-/** The body of requests that lock or unlock queues. */
 export const lockRequest = body({
   clientId: identifier,
   consumerGroup: identifier,

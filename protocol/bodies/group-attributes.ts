@@ -51,7 +51,7 @@ interface Values {
   'canary.messages': string | undefined;
   /** A consumer belongs to the canary if its client id contains this text. */
   'canary.consumers': string | undefined;
-  /** If the canary is absent for this long, its messages go to the stable consumers. */
+  /** If no canary consumer runs for this long, the canary's messages go to the stable consumers. */
   'canary.timeout.seconds': number;
 }
 
@@ -84,7 +84,7 @@ export const GROUP_ATTRIBUTES: { readonly [Name in keyof Values]: GroupAttribute
   'canary.timeout.seconds': whole(1, 86_400, 30),
 };
 
-/** Returns the attribute's value, or its default if the group or a valid value is missing. */
+/** Returns the default if the group is undefined, or if the attribute is missing or invalid. */
 export function groupAttribute<Name extends keyof Values>(
   group: Pick<SubscriptionGroupConfig, 'attributes'> | undefined,
   name: Name,
@@ -100,7 +100,6 @@ export interface CanaryRule {
   readonly timeoutSeconds: number;
 }
 
-/** Undefined if the group has no canary. */
 export function findCanaryRule(
   group: Pick<SubscriptionGroupConfig, 'attributes'> | undefined,
 ): CanaryRule | undefined {

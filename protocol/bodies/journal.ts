@@ -83,7 +83,7 @@ function entriesOf<T>(value: Shape<T>) {
   return maybe(listOf(body({ key: text, value: maybe(value) })));
 }
 
-/** The fields are applied in this order. A reader ignores tables that it does not know. */
+/** The fields are applied in the order of this list. A reader ignores unknown fields. */
 export const journalRecord = body({
   /** Begins a snapshot: the records from here to `endsSnapshot` contain every existing key. */
   beginsSnapshot: maybe(bool),
@@ -97,7 +97,7 @@ export const journalRecord = body({
   timers: entriesOf(text),
   topics: entriesOf(topicConfigAndQueueMapping),
   groups: entriesOf(groupSettings),
-  /** By `topic@group`. */
+  /** The request modes (pull or POP), by `topic@group`. */
   modes: entriesOf(requestModeSetting),
   /** By `topic@group`. */
   offsets: entriesOf(groupOffsets),

@@ -130,7 +130,7 @@ export type LightBacklog = BodyOf<typeof lightBacklogRow>;
 /** Only in Gantry. If very many queues are unread, the counts may include expired messages. */
 export const lightBacklogs = body({ backlogs: listOf(lightBacklogRow) });
 
-/** `lmqConsumerOffset.json`: all of RocketMQ's offsets by `topic@group`, if `enableLmq` is on. */
+/** `lmqConsumerOffset.json`, where RocketMQ saves all offsets by `topic@group` if `enableLmq` is on. */
 export const lightOffsetsFile = body({
   /** Only in Gantry's file. RocketMQ drops this member when it saves the file. */
   isExported: maybe(bool),

@@ -51,6 +51,6 @@ const lostMessage = body({
 export type LostMessage = BodyOf<typeof lostMessage>;
 export const lostMessages = body({ messages: listOf(lostMessage) });
 
-/** The number of messages by outcome, and, by topic, why some messages could not be resent. */
+/** `counts`: the number of messages by outcome. `problems`: why resending failed, by topic. */
 export const resendResult = body({ counts: tableOf(whole), problems: tableOf(text) });
 export type ResendResult = BodyOf<typeof resendResult>;

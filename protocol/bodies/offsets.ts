@@ -64,7 +64,7 @@ export const lossEntry = body({
 });
 export type LossEntry = BodyOf<typeof lossEntry>;
 
-/** Only in Gantry: the last pull of a consumer that never commits, made when the log ended at `at`. */
+/** Only in Gantry: the last pull of a consumer that never commits. `at` was then the log's end. */
 export const positionEntry = body({
   at: whole,
   next: whole,
@@ -117,7 +117,7 @@ export const consumeTimeSpans = body({
 });
 export type ConsumeTimeSpans = BodyOf<typeof consumeTimeSpans>;
 
-/** Offsets by queue; `Long.MAX_VALUE` means no correction. */
+/** Offsets by queue id. `Long.MAX_VALUE` means that the queue needs no correction. */
 export const correctionOffsets = body({ correctionOffsets: numberTableOf(whole) });
 export type CorrectionOffsets = BodyOf<typeof correctionOffsets>;
 

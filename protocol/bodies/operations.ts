@@ -22,7 +22,7 @@ export const brokerStats = body({
 });
 export type BrokerStats = BodyOf<typeof brokerStats>;
 
-/** The state of replication. A slave sets the client part, and a master sets the connections. */
+/** A slave sets `haClientRuntimeInfo`, and a master sets `haConnectionInfo`. */
 export const haRuntimeInfo = body({
   haClientRuntimeInfo: maybe(
     body({
@@ -112,7 +112,6 @@ export const brokerReplicas = body({
 });
 export type BrokerReplicas = BodyOf<typeof brokerReplicas>;
 
-/** The body of the request CONTROLLER_GET_SYNC_STATE_DATA. */
 export const brokerNames = codec(listOf(text));
 
 /** Limits on how much old data groups may read every few seconds, and how much they have read. */

@@ -24,7 +24,6 @@ export function encodeAckBits(startOffset: number, offsets: readonly number[]): 
   return bits.toString('base64');
 }
 
-/** Returns a function that tells whether the bit set contains an offset. */
 export function decodeAckBits(startOffset: number, encoded: string): (offset: number) => boolean {
   const bits = Buffer.from(encoded, 'base64');
   return (offset) => {
@@ -55,13 +54,13 @@ export const orderInfo = body({
 });
 export type OrderInfo = BodyOf<typeof orderInfo>;
 
-/** `consumerOrderInfo.json`: by `topic@group` and queue. */
+/** The content of `consumerOrderInfo.json`. The keys are `topic@group`, then the queue id. */
 export const orderInfoTable = body({ table: tableOf(numberTableOf(orderInfo)) });
 export type OrderInfoTable = BodyOf<typeof orderInfoTable>;
 
 /** A message of the revive topic: a checkpoint (tag `ck`) or an acknowledgement (`ack`, `bAck`). */
 export const reviveNote = body({
-  /** In acknowledgements: `ao` is one offset, or `ao` is -1 and `aol` lists the offsets. */
+  /** An acknowledgement has one offset in `ao`, or has `ao` = -1 and lists its offsets in `aol`. */
   ao: maybe(whole),
   aol: maybe(listOf(whole)),
   /** In checkpoints: one bit for each acknowledged message. */
@@ -106,7 +105,7 @@ export const popJournalRecord = body({
   from: whole,
   /** The log must be kept from this offset on. */
   neededFrom: whole,
-  /** The state includes all revive notes before this offset of the timer topic; -1 if unknown. */
+  /** The state includes each `reviveNote` before this offset of the timer topic; -1 if unknown. */
   notesEnd: whole,
   entries: listOf(popJournalEntry),
 });

@@ -33,7 +33,7 @@ export type Registration = BodyOf<typeof registration>;
 const filterServers = codec(listOf(text));
 const attributes = codec(tableOf(text));
 
-/** More than any table of topics needs. A body that inflates to a larger size is an attack. */
+/** No real table of topics is this large, so a larger body is refused as an attack. */
 const INFLATED_BYTES_MAX = 64 * 1024 * 1024;
 /** Senders of this version or later append the queue mappings. */
 const MAPPINGS_VERSION = 413;
@@ -44,7 +44,6 @@ export function decodeRegistration(bytes: Buffer, version: number): Registration
   return isCompressed(bytes) ? decodeCompressed(bytes, version) : registration.decode(bytes);
 }
 
-/** Whether the bytes are in the compressed format, whatever the header says. */
 export function isCompressed(bytes: Buffer): boolean {
   return bytes[0] === ZLIB_FIRST_BYTE;
 }
@@ -78,7 +77,6 @@ function inflate(bytes: Buffer): Buffer {
   }
 }
 
-/** Reads length-prefixed parts. */
 class PartReader {
   readonly #bytes: Buffer;
   #position = 0;

@@ -1,7 +1,7 @@
 /** The fields that Gantry reads from `tieredStoreMetadata.json`, RocketMQ's list of tiered files. */
 import { body, numberTableOf, tableOf, whole } from '../codecs/body.ts';
 
-/** By `BROKER/TOPIC/QUEUE`, then by the position of the segment's first byte. */
+/** Segment sizes by `BROKER/TOPIC/QUEUE`, then by the position of the segment's first byte. */
 const segmentTable = tableOf(numberTableOf(body({ size: whole })));
 
 export const rocketmqTierTable = body({

@@ -85,7 +85,7 @@ export interface LogicalQueues {
   readonly servers: ReadonlyMap<number, string>;
 }
 
-/** Undefined unless the topic is static. If two brokers claim a moving queue, the newer claim wins. */
+/** Undefined unless the topic is static. If two brokers list the same queue, the higher epoch wins. */
 export function findLogicalQueues({
   topicQueueMappingByBroker: mappings,
 }: Pick<TopicRouteData, 'topicQueueMappingByBroker'>): LogicalQueues | undefined {

@@ -13,7 +13,6 @@ export const siteSetup = body({
 });
 export type SiteSetup = BodyOf<typeof siteSetup>;
 
-/** What a broker saves about the other site. */
 export const knownSite = body({ address: text, groups: listOf(text), servedGroups: listOf(text) });
 export type KnownSite = BodyOf<typeof knownSite>;
 

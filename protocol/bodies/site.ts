@@ -6,7 +6,7 @@ import { siteSetup } from './site-setup.ts';
 /** Epochs have 31 bits, so a group can change sites 2,146 times. */
 const EPOCHS_A_GENERATION = 1_000_000;
 const GENERATION_MAX = 2146;
-/** A standby within this lag may take over. The switchover stops sends while it copies the rest. */
+/** A switchover may begin if the standby lags at most this much. Sends stop until it has caught up. */
 export const BEHIND_MS_MAX = 5000;
 
 /** All epochs of one generation belong to one site. The epoch -1 gives -1. */
@@ -25,7 +25,7 @@ export const siteReport = body({
   /** The epoch of the last byte in the broker's log, or -1. `logEnd` is the end of that log. */
   logEpoch: whole,
   logEnd: whole,
-  /** Whether the broker's site has begun to write in its current generation. */
+  /** Whether the broker's site has begun to write in the site's current generation. */
   isPrimary: bool,
   /** Whether this broker takes messages now. */
   isServing: bool,
@@ -57,12 +57,11 @@ export const siteStatus = body({
   missed: maybe(missedLog),
   /** The broker groups that the other site had when it last answered. */
   peerGroups: listOf(text),
-  /** Number of messages kept at this site that the other site lacked when it was promoted. */
+  /** Number of lost messages saved at this site. The other site was promoted without them. */
   lostMessages: maybe(whole),
 });
 export type SiteStatus = BodyOf<typeof siteStatus>;
 
-/** Returns the reasons why the site `from` cannot hand the primary role to the site `to` now. */
 export function findSwitchObstacles(from: SiteReport, to: SiteReport): string[] {
   const generation = generationOf(from.epoch);
   if (generationOf(to.epoch) !== generation + 1) return ['the sites are not primary and standby'];

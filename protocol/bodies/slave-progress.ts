@@ -1,4 +1,4 @@
-/** Only in Gantry: a slave's progress while its master was down. Saved, and sent to the master. */
+/** Only in Gantry: a slave's progress while its master was down. The slave saves it for the master. */
 import { type BodyOf, body, listOf, maybe, text, whole } from '../codecs/body.ts';
 
 const slaveCommit = body({
@@ -6,7 +6,7 @@ const slaveCommit = body({
   key: text,
   queueId: whole,
   offset: whole,
-  /** The master's offset as the slave knows it; absent if the master had none. */
+  /** The consumer offset at the master, as far as the slave knows; absent if the master had none. */
   masterOffset: maybe(whole),
   /** For a light queue: the store time of its newest message at the slave. */
   lastStoreMs: maybe(whole),

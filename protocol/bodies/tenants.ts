@@ -40,7 +40,7 @@ export const tenantChange = body({
 });
 export type TenantChange = BodyOf<typeof tenantChange>;
 
-/** Allows giving the users of `tenant` rules for these actions on a topic of another owner. */
+/** Permits access rules that give the users of `tenant` these actions on a topic of another owner. */
 const grant = body({ actions: listOf(text), tenant: text, topic: text });
 export type Grant = BodyOf<typeof grant>;
 

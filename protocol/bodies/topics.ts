@@ -29,7 +29,7 @@ const config = {
   writeQueueNums: orElse(16, int),
 };
 
-/** In requests, the names of attributes begin with `+` or `-`; stored names do not. */
+/** In requests, each attribute name begins with `+` or `-`. Stored names have no such prefix. */
 export const topicConfig = body(config);
 export type TopicConfig = BodyOf<typeof topicConfig>;
 

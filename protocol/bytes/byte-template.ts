@@ -11,12 +11,12 @@ const WORD_BYTES = 4;
 const PAIR_BYTES = 8;
 /** Plain bytes that stand in for the bytes that `arePlain` need not check. */
 const FILLER = 0x4141_4141;
-/** Number of inputs that are not stored after a template that never matched. */
+/** If a template never matched, this many of the following inputs are not stored. */
 const PAUSE = 16;
 
 export class ByteTemplate {
   readonly #words: Int32Array;
-  /** Each pair of words as a double, to compare 8 bytes in one step. A NaN equals nothing. */
+  /** The stored bytes as doubles, so that 8 bytes are compared in one step. A NaN never matches. */
   readonly #pairs: Float64Array;
   /** For each word, a mask of the bytes that must be equal. */
   readonly #fixed: Int32Array;
@@ -32,7 +32,7 @@ export class ByteTemplate {
     this.#fixed = new Int32Array(bytesMax / WORD_BYTES);
   }
 
-  /** Whether [start, end) equals the stored bytes. A byte marked as free may be any plain byte. */
+  /** Whether [start, end) equals the stored bytes. Positions marked `free` may have any plain byte. */
   matches(view: DataView, start: number, end: number): boolean {
     const length = this.#length;
     if (end - start !== length || length === 0) return false;
@@ -58,7 +58,7 @@ export class ByteTemplate {
     this.#length = 0;
   }
 
-  /** Whether an unrecognized input of length `bytes`, which was just parsed, is worth storing. */
+  /** Whether to store an input of length `bytes` that did not match and has just been parsed. */
   shouldStore(bytes: number): boolean {
     this.forget();
     const isAlike = bytes === this.#lastLength;
@@ -98,7 +98,7 @@ export class ByteTemplate {
   }
 }
 
-/** Index of the first differing pair from `first` on, or `count`. The loop must contain no calls. */
+/** Index of the first differing double from `first` on, or `count`. Keep calls out of this loop. */
 // oxlint-disable-next-line eslint/max-params -- takes half as long as a method that reads its fields
 function sameUpTo(
   pairs: Float64Array,
@@ -130,7 +130,7 @@ export function skipPlainWords(view: DataView, start: number, end: number): numb
   return at;
 }
 
-/** Whether all four bytes are plain. A byte that is not causes a borrow or has its high bit set. */
+/** Whether all four bytes are plain. Any other byte causes a borrow or has its high bit set. */
 function arePlain(word: number): boolean {
   const toBackslash = word ^ 0x5c5c_5c5c;
   const low = (word - 0x2323_2323) & ~word;

@@ -51,7 +51,6 @@ const NAMES_MAX = 1024;
 const NAME_BYTES_MAX = 255;
 const encodedNames = new Map<string, DataView>();
 
-/** Returns the bytes of an ASCII name, from a cache if possible. */
 export function encodeName(name: string): DataView {
   let encoded = encodedNames.get(name);
   if (encoded !== undefined) return encoded;

@@ -88,7 +88,6 @@ function addZerosTable(half: Int32Array | undefined): void {
   zerosTables.push(Int32Array.from({ length: 1024 }, (_, index) => moved(crcOf(index))));
 }
 
-/** Looks up each of the four bytes in its own table of 256 entries. */
 function ofWord(tables: Int32Array, word: number): number {
   return (
     (tables[768 + (word & 255)] as number) ^
@@ -121,7 +120,7 @@ function requireNative(): unknown {
   return createRequire(import.meta.url)(NATIVE);
 }
 
-/** The package tries its builds one after another and reports all errors as a chain of causes. */
+/** Whether the package is only missing. The error has a chain of causes, one for each build tried. */
 function isAbsence(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { code, cause } = error as NodeJS.ErrnoException;

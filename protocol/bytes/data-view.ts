@@ -27,7 +27,7 @@ export class ViewCache {
 
 /**
  * Allocates a buffer for fast writes through a `DataView`. The view is longer than the buffer, because
- * V8 stops inlining a write for good once that write has touched the last bytes of a view.
+ * V8 never again inlines a write that has once touched the last bytes of a view.
  */
 export function allocateWithView(bytes: number): ViewedBuffer {
   const { buffer: memory } = Buffer.allocUnsafeSlow(bytes + 8);

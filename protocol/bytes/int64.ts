@@ -36,7 +36,6 @@ export function parseInt64(text: string): Int64 | undefined {
   return BigInt.asIntN(64, value) === value ? int64Of(value) : undefined;
 }
 
-/** Converts to the nearest safe integer. */
 export function clampLong(value: Int64): number {
   return Math.max(-MAX, Math.min(Number(value), MAX));
 }

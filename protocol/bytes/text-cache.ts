@@ -4,7 +4,6 @@ import { areSame, copyShort } from './copy-compare.ts';
 import { viewOf } from './data-view.ts';
 
 const PLACES = 16;
-/** Longer texts are not cached. */
 const BYTES_MAX = 64;
 
 export class TextCache {

@@ -24,7 +24,6 @@ import {
 import { splitTable } from '../json/json-split.ts';
 
 export interface Shape<T> {
-  /** Returns the value to use if the member is missing. */
   fallback(): T;
   /** Whether this value is treated as if the member were missing. */
   isUnknown?(json: Json): boolean;
@@ -56,7 +55,6 @@ export interface BodyCodec<T> extends Shape<T> {
 type WithEntries<T> = { readonly [N in keyof T]: EntriesOf<T[N]> };
 type EntriesOf<M> = M extends ReadonlyMap<infer K, infer V> ? Iterable<readonly [K, V]> : M;
 
-/** The value type of a body codec or a shape. */
 export type BodyOf<S> = S extends Shape<infer T> ? T : never;
 
 type Members = Readonly<Record<string, Shape<unknown>>>;
@@ -194,7 +192,6 @@ export function maybe<T>(shape: Shape<T>): Shape<T | undefined> {
   };
 }
 
-/** Makes a missing member read as `fallback` instead of the type's default. */
 export function orElse<T>(fallback: T, shape: Shape<T>): Shape<T> {
   return { ...shape, fallback: () => fallback };
 }
@@ -248,7 +245,6 @@ export function beanTableOf<K extends object, T>(
   }, shape);
 }
 
-/** The shape of an object with these members. The result is also the codec of a whole body. */
 export function body<M extends Members>(members: M): BodyCodec<ObjectOf<M>> {
   const shapes = Object.entries(members);
   const read = (json: Json, place: string): ObjectOf<M> => {

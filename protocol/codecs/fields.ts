@@ -73,7 +73,7 @@ export const group: Field<string> = { ...text, resource: 'group' };
 
 export type Boundary = 'LOWER' | 'UPPER';
 
-/** Selects the first or last of several messages with the same time. As in Java, first by default. */
+/** Selects the first or the last of several messages with the same time. Java's default is `LOWER`. */
 export const boundary: Field<Boundary> = {
   parse: (raw) => (raw.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER'),
   print: (value) => value,
@@ -81,7 +81,6 @@ export const boundary: Field<Boundary> = {
   required: true,
 };
 
-/** Whether the messages of a topic have one tag or several. */
 export const topicFilter: Field<string> = {
   parse(raw, name) {
     if (raw === 'SINGLE_TAG' || raw === 'MULTI_TAG') return raw;

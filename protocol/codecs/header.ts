@@ -9,7 +9,7 @@ import { Failure } from '../failures/failures.ts';
 import type { WireFields } from '../frames/command-header.ts';
 import type { Field } from './fields.ts';
 
-/** Uses `Field<unknown>`, because `print` takes a `T` and no other type fits all fields. */
+/** `print` takes a `T`, so `Field<unknown>` is the only type that fits all fields. */
 export type Fields = Readonly<Record<string, Field<unknown>>>;
 
 type ValueOf<F> = F extends Field<infer T> ? T : never;
@@ -17,7 +17,6 @@ type OptionalNames<F> = {
   [N in keyof F]: undefined extends ValueOf<F[N]> ? N : never;
 }[keyof F];
 
-/** The type of a decoded header with the fields `F`. */
 export type HeaderOf<F> = {
   readonly [N in Exclude<keyof F, OptionalNames<F>>]: ValueOf<F[N]>;
 } & {

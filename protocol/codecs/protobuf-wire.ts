@@ -80,7 +80,7 @@ export class WireReader {
 }
 
 const BUFFER_BYTES = 65_536;
-/** Up to this length a loop is faster than a native call. */
+/** A loop writes a text of up to this length faster than a native call does. */
 const SHORT_TEXT = 24;
 
 /** One writer is reused for all messages; its content is `buffer[0, at)`. */

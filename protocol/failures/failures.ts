@@ -19,7 +19,6 @@ export const failures = {
     retriable: false,
     doc: 'A field or the body of the request is missing or cannot be read.',
   },
-  /** This server does not know the request code. */
   RequestNotSupported: {
     remoting: 3,
     grpc: 50100,
@@ -319,5 +318,5 @@ export function findFailure(code: number): FailureName | undefined {
   return byCode.get(code);
 }
 
-/** The end of the error text for a withheld record. It tells a replica that the record is not lost. */
+/** Ends the error text if a broker withholds a record, so a replica knows the record is not lost. */
 export const WITHHELD_RECORD = 'the record is internal or has expired';

@@ -76,7 +76,6 @@ const names: ReadonlyMap<number, string> = new Map(
   Object.entries(responseCodes).map(([name, code]) => [code, name]),
 );
 
-/** The readable name of a response code, or the number if the code is unknown. */
 export function responseCodeName(code: number): string {
   return names.get(code) ?? String(code);
 }

@@ -27,7 +27,6 @@ export interface Evaluate {
 
 interface Part {
   readonly evaluate: Evaluate;
-  /** Set only if the part is the name of a property. */
   readonly name?: string;
   readonly constant?: Exclude<Value, typeof FAILED>;
   /** Whether the part is a condition, that is, evaluates to true, false or unknown. */
@@ -41,7 +40,7 @@ const CHAINED_MAX = 1000;
 /** Limits the time spent on one message. The texts of an `IN` list form a set and do not count. */
 const VALUES_MAX = 50_000;
 
-/** Throws a `FilterSyntaxError`. A message passes the filter only if the expression is true for it. */
+/** Throws `FilterSyntaxError` for an invalid text. A message passes only if the result is `true`. */
 export function readExpression(text: string): Evaluate {
   const reader = new Reader(text);
   const { evaluate } = conditionOf(reader.disjunction());
@@ -105,7 +104,6 @@ class Reader {
     );
   }
 
-  /** Parses `BETWEEN`, `IN` and the string tests such as `CONTAINS`, each with an optional `NOT`. */
   #test(left: Part): Part {
     const isNegated = this.#words.takeIf('NOT');
     const { kind, text } = this.#words.peek();

@@ -17,10 +17,9 @@ export type Value = string | boolean | TypedNumber | null | typeof FAILED;
 
 const INT_MAX = 2n ** 31n - 1n;
 const LONG_MAX = 2n ** 63n - 1n;
-/** The length is checked first, because `BigInt` takes more than linear time to parse digits. */
+/** Longer numbers are refused at once, because `BigInt` takes more than linear time to parse digits. */
 const LONG_DIGITS_MAX = 19;
 
-/** Undefined if the number is too large. */
 export function findInteger(digits: string): TypedNumber | undefined {
   if (digits.length > LONG_DIGITS_MAX) return undefined;
   const value = BigInt(digits);
@@ -56,7 +55,6 @@ function compareText(left: string, right: string | boolean | TypedNumber): numbe
   return converted === undefined ? FAILED : compareNumbers(converted, right);
 }
 
-/** Compares two strings as decimal numbers. */
 export function compareAsDecimals(left: string, right: string): number | typeof FAILED {
   const [first, second] = [numberIn(left, 'double'), numberIn(right, 'double')];
   return first === undefined || second === undefined ? FAILED : compareNumbers(first, second);

@@ -63,7 +63,6 @@ export class Words {
     return word;
   }
 
-  /** Takes the next word if it is this keyword or symbol. */
   takeIf(text: string): boolean {
     const word = this.peek();
     if (!isSign(word) || word.text !== text) return false;

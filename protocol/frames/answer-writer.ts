@@ -23,7 +23,6 @@ export class Piece {
     if (this.#words.includes(Number.NaN)) throw new RangeError('A piece must not read as NaN');
   }
 
-  /** Writes the bytes; returns the position after them. */
   put(view: DataView, start: number): number {
     const words = this.#words;
     for (let index = 0, at = start; index < words.length; index++, at += WORD_BYTES) {
@@ -46,7 +45,7 @@ const ZERO = 0x30;
 const MINUS = 0x2d;
 const INT32_MAX = 0x7fff_ffff;
 
-/** Writes a whole number; returns the position after it. */
+/** Writes a whole number, and returns the position after it. */
 export function putDecimal(view: DataView, start: number, value: number): number {
   if (value < 0) {
     view.setInt8(start, MINUS);

@@ -95,7 +95,6 @@ export class EncodedCommand {
   readonly #headerBytes: number;
   readonly #body: Buffer;
 
-  /** Encodes the header. Throws `MalformedFrame` if the header does not fit its format. */
   constructor(command: Command) {
     const isBinary = command.serialization === 'ROCKETMQ';
     this.#header = isBinary ? encodeBinaryHeader(command) : encodeJsonHeader(command);
@@ -127,7 +126,7 @@ export class EncodedCommand {
   }
 }
 
-/** Clients after 5.3.1 connect again and repeat a request that is answered with GO_AWAY. */
+/** Clients from this version on (after 5.3.1) reconnect and repeat a request that gets GO_AWAY. */
 const GO_AWAY_VERSION = 476;
 
 export function followsGoAway(command: Pick<Command, 'flag' | 'version'>): boolean {

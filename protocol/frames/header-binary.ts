@@ -14,7 +14,7 @@ import {
   type WireFields,
 } from './command-header.ts';
 
-/** Size up to and including the length of the fields, without a remark. */
+/** Size of a header with no remark and no fields: the five numbers and the two length prefixes. */
 const FIXED_BYTES = 21;
 const REMARK_LENGTH_AT = 13;
 

@@ -22,11 +22,10 @@ export const SECURITY_TOKEN = 'SecurityToken';
 /** A proxy names its client in these fields, so that the rules and quotas of that client apply. */
 export const CLIENT_USER = 'gantryClientUser';
 export const CLIENT_ADDRESS = 'gantryClientAddress';
-/** The id of a gRPC client that pulls. The id is the same whichever proxy the client uses. */
+/** The field for the id of a gRPC client that pulls. The id is the same on every proxy. */
 export const CLIENT_ID = 'gantryClientId';
-/** Set by a proxy that enforces access rules, if only the broker can tell which topic is accessed. */
+/** A proxy that enforces access rules sets this field if only the broker knows the accessed topic. */
 export const ENFORCES_RULES = 'gantryEnforcesRules';
-/** The field that carries `Credentials.person`. */
 export const PERSON = 'gantryPerson';
 
 /** The fields that a signed request may have in addition to those of its header. */
@@ -59,7 +58,7 @@ export function signatureOf(
   return createHmac('sha1', secretKey).update(content).update(body).digest('base64');
 }
 
-/** Returns a copy of the request, signed with the credentials. An earlier signature is replaced. */
+/** Returns a signed copy of the request. An earlier signature is replaced. */
 export function signed(
   request: Command,
   { accessKey, person, secretKey, securityToken }: Credentials,

@@ -15,7 +15,6 @@ export function splitTable(bytes: Buffer, name: string, partBytes: number): Gene
   return split(bytes, Buffer.from(`"${name}":{`), Buffer.from('}}'), partBytes);
 }
 
-/** Like `splitTable`, for a member that is a list. */
 export function splitList(bytes: Buffer, name: string, partBytes: number): Generator<Buffer> {
   return split(bytes, Buffer.from(`"${name}":[`), Buffer.from(']}'), partBytes);
 }

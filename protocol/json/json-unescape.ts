@@ -71,7 +71,6 @@ export function copyUnescaped(
   return to;
 }
 
-/** The UTF-16 unit that four hexadecimal digits represent. */
 function hexUnit(source: Buffer, position: number): number {
   return (
     ((HEX_VALUES[source[position] as number] as number) << 12) |
@@ -87,7 +86,6 @@ function pairAt(source: Buffer, position: number): number {
   return 0x1_0000 + (high << 10) + (hexUnit(source, position + 6) - 0xdc00);
 }
 
-/** Replaces a lone surrogate with U+FFFD. */
 function wholeUnit(unit: number): number {
   return (unit & 0xf800) === 0xd800 ? 0xfffd : unit;
 }

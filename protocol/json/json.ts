@@ -16,13 +16,12 @@ export interface JsonObject {
 
 /** Deeper nesting is refused: no body needs it, and the parser is recursive. */
 export const DEPTH_MAX = 100;
-/** From this length on, it pays to try `JSON.parse` first, even though the attempt may fail. */
+/** For a text of this length or more, trying `JSON.parse` first saves time, even if it may fail. */
 const LARGE_CHARACTERS = 1024;
 /** Integers with up to this many digits are exact as JavaScript numbers. */
 const EXACT_DIGITS = 15;
 const PLAIN_MEMBER = { configurable: true, enumerable: true, writable: true };
 
-/** Throws a `SyntaxError` with the position and the problem. */
 export function parseLenient(text: string): Json {
   if (text.length >= LARGE_CHARACTERS && isWithinLimits(text)) {
     try {
@@ -44,7 +43,7 @@ export function isTooDeep(text: string): boolean {
   return !isWithinLimits(text, Number.POSITIVE_INFINITY);
 }
 
-/** Whether standard JSON is within the nesting limit and has only integers that are exact numbers. */
+/** Whether standard JSON stays within `DEPTH_MAX` and has no number longer than `digitsMax` digits. */
 function isWithinLimits(text: string, digitsMax = EXACT_DIGITS): boolean {
   let [depth, digits] = [0, 0];
   for (let at = 0; at < text.length; at++) {

@@ -37,7 +37,6 @@ export class BatchCursor {
   bodyEnd = 0;
   propertiesStart = 0;
   propertiesEnd = 0;
-  /** Number of messages read so far. */
   count = 0;
   readonly view: DataView;
   #position = 0;
@@ -47,7 +46,7 @@ export class BatchCursor {
     this.view = new DataView(batch.buffer, batch.byteOffset, batch.length);
   }
 
-  /** Moves to the next message; false at the end. Throws IllegalMessage, naming an invalid item. */
+  /** Moves to the next message, or returns false at the end. Throws IllegalMessage for a bad item. */
   next(): boolean {
     const { view } = this;
     const start = this.#position;
@@ -85,7 +84,7 @@ export class BatchCursor {
   }
 }
 
-/** Throws like `BatchCursor`. */
+/** Throws `Failure` IllegalMessage if the batch is malformed. */
 export function decodeBatch(batch: Buffer): BatchItem[] {
   const items: BatchItem[] = [];
   for (const item = new BatchCursor(batch); item.next(); ) {

@@ -56,7 +56,6 @@ export function parseIp(text: string): Buffer {
   );
 }
 
-/** Like `parseIp`, but returns undefined if the text is not an address. */
 export function findIp(text: string): Buffer | undefined {
   const mapped = /^::ffff:(\d[\d.]*)$/i.exec(text);
   const dotted = mapped?.[1] ?? text;

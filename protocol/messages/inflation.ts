@@ -18,7 +18,7 @@ interface StoredBody {
   readonly sysFlag: number;
 }
 
-/** The lines of each process. The clock identifies the process, even in a simulation. */
+/** Each process has its own lines. The key is the clock, which is unique even in a simulation. */
 const linesByClock = new WeakMap<Clock, { readonly small: Line; readonly large: Line }>();
 
 /** Resolves with the original body, or with the reason why it cannot be decompressed. */

@@ -43,7 +43,6 @@ export function feedsLightQueues(topic: string): boolean {
   return !isWaiting && !isDerivedTopic(topic) && !topic.startsWith('rmq_sys_');
 }
 
-/** Returns why the name is invalid for a light queue, or undefined if it is valid. */
 export function findLightNameProblem(name: string): string | undefined {
   if (!isLightName(name)) return `it does not begin with ${LIGHT_PREFIX}`;
   if (USUAL_NAME.test(name)) return undefined;
@@ -51,7 +50,7 @@ export function findLightNameProblem(name: string): string | undefined {
   return findTextProblem(name, /[\p{Cc}/,]|@%LMQ%/u);
 }
 
-/** Like `requireGroupName`, but accepts more for a light group, whose name may be any device id. */
+/** Like `requireGroupName`, but a `%LMQ%` group may have almost any name, such as a device id. */
 export function requireReaderName(group: string): void {
   if (!isLightName(group)) requireGroupName(group);
   const problem = findTextProblem(group, /\p{Cc}/u);
@@ -60,7 +59,7 @@ export function requireReaderName(group: string): void {
   throw new Failure('InvalidParameter', `Cannot use ${shown} as a group name: ${problem}`);
 }
 
-/** Splits a key `topic@group`. Only light queues and light groups may have `@` in their names. */
+/** Splits a key `topic@group`. Only names that begin with `%LMQ%` may contain `@` themselves. */
 export function halvesOf(key: string): [topic: string, group: string] {
   let at = key.indexOf(isLightName(key) ? `@${LIGHT_PREFIX}` : '@');
   if (at < 0) at = key.lastIndexOf('@');
@@ -75,7 +74,6 @@ function findTextProblem(name: string, forbidden: RegExp): string | undefined {
   return `it has ${bytes} bytes, at most ${LIGHT_NAME_BYTES_MAX} are allowed`;
 }
 
-/** Returns why the name is invalid for a lite topic, or undefined if it is valid. */
 export function findLiteTopicProblem(
   name: string,
   bytesMax: number = LITE_TOPIC_BYTES_MAX,

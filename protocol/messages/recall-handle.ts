@@ -36,7 +36,6 @@ export function decodeHandle(handle: string): RecallHandle {
   return { topic, brokerName, timeMs: /^\d{1,15}$/.test(time) ? Number(time) : 0, uniqueKey };
 }
 
-/** The key that identifies the message to be recalled. */
 export function recallKey(topic: string, uniqueKey: string): string {
   return `${topic}+${uniqueKey}`;
 }

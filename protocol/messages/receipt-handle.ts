@@ -55,7 +55,6 @@ export function parsePopHandle(text: string): PopHandle {
   };
 }
 
-/** Like `parsePopHandle`, but returns undefined if the text is not a handle. */
 export function findPopHandle(text = ''): PopHandle | undefined {
   return text.length <= HANDLE_LENGTH_MAX && HANDLE.test(text) ? parsePopHandle(text) : undefined;
 }

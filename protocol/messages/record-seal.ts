@@ -68,7 +68,7 @@ export class RecordSeal implements ViewedBuffer {
       return stated === crc32(buffer, start, end - BACK.name) ? 'whole' : 'broken';
     }
     if (stated < 0) return 'none';
-    // If the CRC matches once the right log offset is put in, the seal's log offset is damaged.
+    // If the CRC matches with the expected log offset in place of the stored one, the seal is damaged.
     const before = extendCrc(0, view, start, end - BACK.place);
     const place = sealStartOf(logOffset);
     const placed = extendCrc(before, viewOf(place), 0, place.length);
@@ -126,7 +126,7 @@ export function endsWithSeal(buffer: Buffer, start: number, end: number): boolea
   return true;
 }
 
-/** The first bytes of the seal of the record at `logOffset`. */
+/** The first six bytes of a seal, which encode `logOffset`. */
 export function sealStartOf(logOffset: number): Buffer {
   const place = Buffer.allocUnsafe(BACK.place - BACK.headerSum);
   writePlace(viewOf(place), 0, logOffset);

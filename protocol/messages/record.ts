@@ -29,7 +29,7 @@ import { type Host, hostBytes, readKnownHost, writeHost } from './host.ts';
 import { endsWithSeal, SEAL_BYTES } from './record-seal.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
-/** Byte positions in a record. From `storeTimestamp` on, they hold only if both hosts are IPv4. */
+/** Byte positions in a record. From `storeTimestamp` on, they are right only for IPv4 hosts. */
 export const RECORD = {
   size: 0,
   magic: 4,
@@ -51,14 +51,13 @@ export const RECORD = {
 
 /** Size of a record with empty body, topic and properties, IPv4 hosts and a one-byte topic length. */
 export const RECORD_BYTES_MIN = 91;
-/** Number of extra bytes that an IPv6 host takes, compared with an IPv4 host. */
 export const IPV6_BYTES_MORE = 12;
 
 /** Marks a record whose topic length takes one byte. */
 export const MAGIC_V1 = 0xdaa3_20a7 | 0;
 /** Marks a record whose topic length takes two bytes, for topics longer than 127 bytes. */
 export const MAGIC_V2 = 0xdaa3_20ab | 0;
-/** Marks a blank record, which fills the rest of a segment if the next record does not fit. */
+/** Marks a blank record, which fills the rest of a log file if the next record does not fit. */
 export const MAGIC_BLANK = 0xcbd4_3194 | 0;
 
 const NOTHING = Buffer.alloc(0);
@@ -271,7 +270,6 @@ export function* decodeRecords(buffer: Buffer): Generator<DecodedRecord> {
   }
 }
 
-/** Whether a complete record fits between `position` and the end of the buffer. */
 export function hasRoomForRecord(buffer: Buffer, position: number): boolean {
   const room = buffer.length - position;
   return room >= RECORD_BYTES_MIN && readInt(buffer, position) <= room;
@@ -320,7 +318,7 @@ function withHostBits({ bornHost, storeHost, sysFlag }: StoredMessage): number {
   return (sysFlag & ~(SYS_FLAG.bornHostIpv6 | SYS_FLAG.storeHostIpv6)) | born | stored;
 }
 
-/** Makes the blank record that fills the last `bytes` of a segment. Readers skip to the next one. */
+/** Makes the blank record for the last `bytes` of a log file. Readers skip to the next file. */
 export function blankRecord(bytes: number): Buffer {
   assert(bytes >= BLANK_BYTES_MIN, `at least ${BLANK_BYTES_MIN} bytes for a blank record`);
   const blank = Buffer.allocUnsafe(BLANK_BYTES_MIN);

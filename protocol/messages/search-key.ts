@@ -16,7 +16,7 @@ export interface LastKey {
 }
 
 const HOUR_MS = 3_600_000;
-/** A key may contain `@` too. */
+/** The searched key may contain `@`, so `.*` matches that part. */
 const LAST_KEY = /^(\d{1,15})@[^@]*@[KUT]@.*@([^@]*)@(\d{1,15})$/s;
 
 export function encodeLastKey(
@@ -29,7 +29,6 @@ export function encodeLastKey(
   );
 }
 
-/** Throws a `Failure` if the text has another form. */
 export function decodeLastKey(text: string): LastKey {
   const [, hour, messageId = '', logOffset] = LAST_KEY.exec(text) ?? [];
   if (hour !== undefined) return { hourMs: Number(hour), messageId, logOffset: Number(logOffset) };

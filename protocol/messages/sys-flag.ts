@@ -29,7 +29,7 @@ export const PULL_FLAG = {
   subscription: 4,
   classFilter: 8,
   litePull: 16,
-  /** Only in Gantry: the pull may get the messages of `LARGE_PULL_FACTOR` pulls, if they are in memory. */
+  /** Only in Gantry: allows an answer `LARGE_PULL_FACTOR` times as large, if it comes from memory. */
   large: 0x1_0000,
 } as const;
 

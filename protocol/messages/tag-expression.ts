@@ -14,7 +14,6 @@ export function parseTagExpression(expression: string): string[] | undefined {
   return tags.length === 0 ? undefined : tags;
 }
 
-/** Returns the texts between the separators, including empty texts. */
 export function splitTagExpression(expression: string): string[] {
   return expression.split('||').map((part) => part.trim());
 }

@@ -52,7 +52,6 @@ const systemTopicSet: ReadonlySet<string> = new Set([...systemTopics, ...rocksDb
 
 const journalTopics = [METADATA_JOURNAL_TOPIC, POP_JOURNAL_TOPIC, LIGHT_JOURNAL_TOPIC];
 
-/** Producers may not send to these topics. */
 const closedTopics: ReadonlySet<string> = new Set([
   ...journalTopics,
   ...rocksDbTopics,
@@ -103,7 +102,7 @@ export function namedGroupOf(retries: string): string {
   return retries.slice(RETRY_PREFIX.length).split('+', 1)[0] ?? '';
 }
 
-/** The groups among `readers` that own the retry topic, judging by its name. The others are tools. */
+/** The groups among `readers` that own the retry topic, by its name. All other readers are tools. */
 export function retryOwnersAmong(retries: string, readers: Iterable<string>): string[] {
   const named = namedGroupOf(retries);
   return [...readers].filter(
@@ -159,7 +158,7 @@ export function isOpenToProducers(topic: string): boolean {
   return !closedTopics.has(topic);
 }
 
-/** Throws `Failure` InvalidParameter for an invalid name. The message explains the naming rules. */
+/** Throws `Failure` InvalidParameter for an invalid name. */
 export function requireTopicName(topic: string): void {
   const lengthMax = isDerivedTopic(topic) ? DERIVED_TOPIC_LENGTH_MAX : TOPIC_LENGTH_MAX;
   requireName('topic', topic, lengthMax);

@@ -7,7 +7,7 @@
 import type { PropertyNames } from './property-names.ts';
 export const NAME_SEPARATOR = 1;
 export const PROPERTY_SEPARATOR = 2;
-/** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
+/** Length of a separator that is escaped in JSON: `\u0001` or `\u0002`. */
 export const ESCAPED_SEPARATOR_BYTES = 6;
 
 /** The largest length that fits into the 16-bit length field of a record. */

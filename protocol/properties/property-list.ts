@@ -23,7 +23,6 @@ import {
   parseProperties,
 } from './properties.ts';
 
-/** The methods that a property map and a `PropertyList` have in common. */
 export type PropertyLookup = Pick<Properties, 'get' | 'has'>;
 
 const NOTHING = Buffer.alloc(0);
@@ -39,7 +38,6 @@ class Item {
   start = 0;
   nameEnd = 0;
   end = 0;
-  /** The result of `keyOf` for the name. */
   key = 0;
   name: string | undefined = undefined;
   value: string | undefined = undefined;
@@ -54,12 +52,12 @@ export class PropertyList implements PropertyLookup {
   readonly #items: Item[] = [];
   #count = 0;
   #end = 0;
-  /** `#count` and `#end` before `set` appended anything. */
+  /** The values of `#count` and `#end` before `set` appended any property. */
   #readCount = 0;
   #readEnd = 0;
   /** Items from `#count` up to this index were appended to the previous message and can be reused. */
   #intactCount = 0;
-  /** One bit for each key that is present, so that most searches for an absent name end at once. */
+  /** One bit for the `keyOf` of each name, so that most searches for an absent name end at once. */
   #keyBits = 0;
   readonly #views = new ViewCache();
   readonly #values = new TextCache();
@@ -104,7 +102,7 @@ export class PropertyList implements PropertyLookup {
     return item.value;
   }
 
-  /** Returns a new map. It reuses equal strings of the last message, so they are hashed only once. */
+  /** Returns a new map. It reuses the strings of the previous message, so V8 hashes them only once. */
   toMap(): Map<string, string> {
     const names = (this.#names ??= new TextCache());
     const properties = new Map<string, string>();
@@ -195,7 +193,6 @@ export class PropertyList implements PropertyLookup {
     this.#readEnd = end;
   }
 
-  /** Ignores an item without a name or a value. */
   #add(start: number, nameEnd: number, end: number): Item | undefined {
     if (nameEnd === start || end - nameEnd <= 1) return undefined;
     if (this.#count === this.#items.length) this.#items.push(new Item());
@@ -228,7 +225,7 @@ export class PropertyList implements PropertyLookup {
     return -1;
   }
 
-  /** Reuses an item that was appended to the last message. Returns false if a value is not ASCII. */
+  /** Reuses an item that was appended to the previous message. Fails unless both values are ASCII. */
   #reuse(item: Item, value: string): boolean {
     if (item.value !== value && !writeAscii(this.#memory, item.nameEnd + 1, value)) return false;
     if (item.end - item.nameEnd - 1 !== value.length) return false;

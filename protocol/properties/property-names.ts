@@ -62,7 +62,7 @@ export const PROPERTY = {
   TIMER_ROLL_MS: 'GANTRY_TIMER_ROLL_MS',
   TIMER_OUT_MS: 'TIMER_OUT_MS',
   TIMER_DELETE_UNIQUE_KEY: 'TIMER_DEL_UNIQKEY',
-  /** Not in RocketMQ: a recall stores two messages. This marks the one that is not counted. */
+  /** Not in RocketMQ: a recall stores two messages. This property marks the one that is not counted. */
   RECALL_REPEATED: 'GANTRY_RECALL_REPEATED',
   TIMER_DELAY_LEVEL: 'TIMER_DELAY_LEVEL',
   DEAD_LETTER_ORIGIN_TOPIC: 'DLQ_ORIGIN_TOPIC',
@@ -74,7 +74,7 @@ export const PROPERTY = {
   OWNER_TENANT: 'GANTRY_OWNER_TENANT',
   /** Not in RocketMQ: the sender's tenant, if the topic does not belong to that tenant. */
   SENDER_TENANT: 'GANTRY_SENDER_TENANT',
-  /** Not in RocketMQ: resent by a former primary site. The value begins with the first store time. */
+  /** Not in RocketMQ: a former primary site resent the message. Begins with the first store time. */
   RESENT: 'GANTRY_RESENT',
   CRC32: '__CRC32#',
   /** Not in RocketMQ: if `true`, the message is stored only once, even if it is sent again. */
@@ -131,7 +131,6 @@ const reserved: ReadonlySet<string> = new Set(
   Object.values(PROPERTY).filter((name) => !notReserved.has(name)),
 );
 
-/** Whether clients refuse `name` as the name of a user-defined property. */
 export function isReservedProperty(name: string): boolean {
   return reserved.has(name);
 }

@@ -15,7 +15,7 @@ import {
 import { PROPERTY, type PropertyNames } from './property-names.ts';
 import { ScannedProperties } from './scanned-properties.ts';
 
-/** Longer properties are parsed each time. */
+/** Longer properties are not cached. */
 const SOURCE_BYTES_MAX = 1024;
 const WORD_BYTES = 4;
 const BACKSLASH = 0x5c;
@@ -147,7 +147,6 @@ function backslashFrom(source: DataView, start: number, end: number): number {
   return at;
 }
 
-/** Properties whose values the store evaluates. */
 const evaluated = [PROPERTY.WAIT, PROPERTY.DELAY, PROPERTY.IDEMPOTENT].map((name) => {
   return Buffer.from(name);
 });

@@ -45,7 +45,7 @@ export class PropertyScan extends ScannedProperties {
   readonly #views = new ViewCache();
   readonly #scannedViews = new ViewCache();
   readonly #cache = new EscapedScanCache();
-  /** The cache is chosen by length, because original messages alternate with the broker's copies. */
+  /** One cache for each length, because a broker scans original messages and its own copies in turn. */
   readonly #plainCaches = Array<PlainScanCache | undefined>(PLAIN_CACHES).fill(undefined);
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
@@ -135,7 +135,6 @@ export class PropertyScan extends ScannedProperties {
     return to;
   }
 
-  /** Records an item that has a name and a value; ignores any other. */
   // oxlint-disable-next-line eslint/max-params -- as above
   #noteItem(
     buffer: Buffer,
@@ -185,7 +184,7 @@ export class PropertyScan extends ScannedProperties {
     }
   }
 
-  /** Whether this property holds the trace context. `traceparent` wins, whatever the order. */
+  /** Whether this property holds the trace context. `traceparent` always wins over `TRACE_CONTEXT`. */
   #isContext(buffer: Buffer, start: number, length: number): boolean {
     if (length === PARENT.length) return hasBytesAt(PARENT, buffer, start);
     if (length !== CONTEXT.length || !hasBytesAt(CONTEXT, buffer, start)) return false;

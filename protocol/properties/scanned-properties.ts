@@ -19,7 +19,6 @@ export class ScannedProperties {
   /** Whether the message has a sharding key: messages with the same key are consumed in order. */
   isSharded = false;
   namesLightQueues = false;
-  /** Whether one of the reserved names was found. */
   isReserved = false;
 
   protected reset(): void {

@@ -144,7 +144,7 @@ export const accessRequests = {
     request: header({
       askedBy: text,
       clusterName: text,
-      /** The version in the last answer from `process`. If it is current, the answer lists no groups. */
+      /** From the last answer of `process`. If it is current, the answer omits the broker groups. */
       groupsVersion: optional(long),
       /** Absent if the caller's version does not support encryption at rest. */
       knowsKeys: optional(flag),

@@ -10,7 +10,7 @@ import { popRequests } from './pop.ts';
 import { siteRequests } from './site.ts';
 import { topicRequests } from './topics.ts';
 
-/** An explicit type. Otherwise the package's declaration files would contain every row twice. */
+/** Without this explicit type, the package's declaration files would contain every row twice. */
 type BrokerRequests = typeof messagingRequests &
   typeof popRequests &
   typeof liteRequests &

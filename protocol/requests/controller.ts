@@ -108,7 +108,7 @@ export const controllerRequests = {
       peers: optional(text),
       /** Only in Gantry. */
       term: optional(long),
-      /** Whether this controller supports `FOR_LEADER`. */
+      /** Whether this controller relays requests that have the remark `FOR_LEADER`. */
       passesOn: optional(flag),
       /** Whether this controller takes `laggingMax` into account in elections. */
       canFence: optional(flag),

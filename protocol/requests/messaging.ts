@@ -16,7 +16,6 @@ const message = {
 
 const sendV1 = header({ ...message, ...topicAddressed });
 
-/** The fields of a send, with one-letter keys. */
 const sendV2 = header({
   producerGroup: keyed('a', message.producerGroup),
   topic: keyed('b', message.topic),
@@ -35,7 +34,7 @@ const sendV2 = header({
   bname: keyed('n', optional(text)),
 });
 
-/** The client needs the first three fields for every stored message. */
+/** The answer to a send. Clients need the first three fields whenever the message was stored. */
 const sent = header({
   msgId: text,
   queueId: int,
@@ -67,7 +66,7 @@ const pull = header({
   ...topicAddressed,
 });
 
-/** The client needs the first four fields, even if there are no messages. */
+/** The answer to a pull. Clients need the first four fields, even if there are no messages. */
 const pulled = header({
   suggestWhichBrokerId: long,
   nextBeginOffset: long,

@@ -19,11 +19,10 @@ const haAddresses = header({
    */
   startMs: optional(long),
   isHandedOver: optional(flag),
-  /** Only in Gantry. The slave does not follow, because it has messages that the master has lost. */
+  /** Only in Gantry: the slave does not replicate, because it has messages that the master has lost. */
   hasOnlyCopy: optional(flag),
 });
 
-/** Common part of the requests that have no header fields. */
 const bare = { servedBy, request: nothing, response: nothing } as const;
 
 export const operationRequests = {
@@ -255,13 +254,13 @@ export const operationRequests = {
       /** Set if the master wrote a snapshot: its first offset in the journal, and its end in the log. */
       snapshotOffset: optional(long),
       snapshotEnd: optional(long),
-      /** The master may have lost acknowledged messages in a power cut, so the slave must keep them. */
+      /** A power cut may have cost the master acknowledged messages, so the slave must keep them. */
       mayLackTail: optional(flag),
-      /** The master lacks its first files or its tables, so replicas must not replace their own logs. */
+      /** The master lacks its first log files or metadata, so replicas must not replace their logs. */
       isFeeding: optional(flag),
       /** Whether a configured master answers senders only after slaves have the message. */
       isSync: optional(flag),
-      /** For the replication port: see `broker/replication/replica-gate.ts`. */
+      /** Admits the replica to the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),
       /** The master has compacted topics: a replica with an empty log must copy them first. */
@@ -277,7 +276,7 @@ export const operationRequests = {
       logGeneration: optional(int),
       /** If the master lacks confirmed records from before this epoch, their loss has been accepted. */
       lossEpoch: optional(int),
-      /** The broker has dropped its log from this offset on, to follow the other site. */
+      /** The broker has dropped its log from this offset on, to replicate the log of the other site. */
       cutOffset: optional(long),
       /** The time of the record at `minOffset`. */
       minOffsetMs: optional(long),

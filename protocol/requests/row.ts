@@ -38,7 +38,6 @@ export interface RequestRow {
   readonly isForTenants?: boolean;
   /** Servers send this request to each other all the time, so it is not written to the audit log. */
   readonly isRoutine?: boolean;
-  /** The sender never wants an answer. */
   readonly oneway?: boolean;
   readonly request: HeaderCodec<unknown>;
   readonly response: HeaderCodec<unknown>;
@@ -57,7 +56,6 @@ export type RequestName<T extends RequestTable> = Extract<keyof T, string>;
 export type RequestHeader<T extends RequestTable, N extends keyof T> = Described<T[N]['request']>;
 export type ResponseHeader<T extends RequestTable, N extends keyof T> = Described<T[N]['response']>;
 
-/** Maps the request codes of a table to the request names. */
 export function namesByCode<T extends RequestTable>(table: T): ReadonlyMap<number, RequestName<T>> {
   const names = Object.keys(table) as RequestName<T>[];
   return new Map(names.map((name) => [table[name]?.code ?? 0, name]));

@@ -48,9 +48,9 @@ export const brokerHeartbeat = header({
   /** The newest SyncStateSet epoch heard from the controllers, and the master epoch at that time. */
   seenSetEpoch: optional(int),
   seenMasterEpoch: optional(int),
-  /** Whether the broker still lacks a metadata table, so that another broker could serve sooner. */
+  /** Whether the broker still lacks a metadata table. If so, another broker could serve sooner. */
   isInstalling: optional(flag),
-  /** If the master epoch is below this value, the master is elected again with at least this epoch. */
+  /** If the master epoch is below this value, the master is re-elected with at least this epoch. */
   minEpoch: optional(int),
   siteName: optional(text),
 });
@@ -65,7 +65,10 @@ export const brokerHeartbeat = header({
 export const logStates = ['complete', 'restarted', 'mayLackTail'] as const;
 export type LogState = (typeof logStates)[number];
 
-/** Controllers without a history skip this many epochs or more. A stopped broker may have used them. */
+/**
+ * Controllers that have lost their state skip at least this many epochs, because a broker that is down
+ * may have used them.
+ */
 export const UNKNOWN_EPOCHS = 1000;
 
 /** Only in Gantry: what controllers report about a group, in addition to master and SyncStateSet. */

@@ -7,7 +7,7 @@ import { nothing } from './shared-fields.ts';
 
 const bare = { servedBy: ['broker', 'fast'], request: nothing, response: nothing } as const;
 const betweenSites = { ...bare, isRoutine: true, onlyFrom: 'broker', actions: ['update'] } as const;
-/** These requests name the site's current generation, so a late or repeated one changes nothing. */
+/** These requests name the site's current generation, so a late or repeated request has no effect. */
 const change = {
   ...bare,
   actions: ['update'],

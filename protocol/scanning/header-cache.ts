@@ -15,7 +15,6 @@ const U = 0x75;
 const ZERO = 0x30;
 const OPAQUE_MAX = 0x7fff_ffff;
 
-/** The part of a scan that is remembered. */
 export interface ReadHeader extends ScannedFields {
   /** Position of the digits of `opaque`; start = end if it is missing or negative. */
   readonly opaqueStart: number;
@@ -59,7 +58,7 @@ export class HeaderCache {
     this.#opaqueEnd = opaqueEnd - start;
   }
 
-  /** Marks the bytes of a string that may differ next time: all plain bytes outside escapes. */
+  /** Marks the bytes of a string that may differ in the next header: all plain bytes outside escapes. */
   #freeText(view: DataView, start: number, from: number, to: number): void {
     for (let at = from; at < to; ) {
       const byte = view.getUint8(at);

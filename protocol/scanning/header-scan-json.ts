@@ -206,7 +206,6 @@ function memberEnd(scan: JsonHeader, b: Buffer, member: number, p: number, end: 
   return setNumber(scan, member, p, after) ? after : UNSUPPORTED;
 }
 
-/** Stores `numberValue`, which was read from [start, end), in the member. */
 function setNumber(scan: JsonHeader, member: number, start: number, end: number): boolean {
   if (!isInt32(numberValue)) return false;
   if (member === OPAQUE) setOpaque(scan, numberValue, start, end);
@@ -257,7 +256,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
       p += 3;
     } else {
       while (p < end && isPlain((byte = b[p] as number))) p++;
-      // A byte that is not plain also ends the loop. The scan does not support such a key.
+      // The loop also stops at a byte that is not plain. `keyEndAt` then finds the end of the key.
       if (byte !== QUOTE) p = keyEndAt(b, keyStart - 1, end);
       if (p < 0) return UNSUPPORTED;
       keyStarts[index] = keyStart;

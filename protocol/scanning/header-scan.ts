@@ -122,7 +122,6 @@ const SCANS = 32;
 export class HeaderScans {
   readonly #scans = Array<HeaderScan | undefined>(SCANS).fill(undefined);
 
-  /** The scan to use for the frame at `frameStart`. */
   for(buffer: Buffer, frameStart: number): HeaderScan {
     const index = (buffer[frameStart + PREFIX_BYTES - 1] as number) & (SCANS - 1);
     return (this.#scans[index] ??= new HeaderScan());

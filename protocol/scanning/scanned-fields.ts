@@ -3,7 +3,7 @@
  * are looked up by letter, and all other keys by name. If a key occurs twice, the last one is used.
  */
 
-/** The complete decoder handles headers with more fields. */
+/** Headers with more fields are left to `decodeCommand`. */
 export const SCANNED_FIELDS_MAX = 64;
 
 const LETTERS = 256;
@@ -71,7 +71,7 @@ export class ScannedFields {
     return -1;
   }
 
-  /** Removes all fields, for a new header or if a later "extFields" replaces an earlier one. */
+  /** Removes all fields. Called for a new header, and for a second `extFields` in the same header. */
   clear(): void {
     this.fieldCount = 0;
     this.origin = 0;

@@ -20,7 +20,7 @@ const BACKSLASHES = 0x5c5c_5c5c;
 const U000 = 0x3030_3075;
 const DIGEST_BYTES = 20;
 const SIGNATURE_BYTES = 28;
-/** A signature in which every character is an escape. */
+/** Length of a signature in which every character is escaped. */
 const ESCAPED_SIGNATURE_BYTES = 6 * SIGNATURE_BYTES;
 /** For a larger frame, copying the signed bytes would cost more than `createHmac`. */
 export const CONTENT_BYTES_MAX = 32_768;
@@ -53,14 +53,14 @@ export class ScannedSignature {
   #key: SigningKey | undefined;
   readonly #given = Buffer.alloc(ESCAPED_SIGNATURE_BYTES);
   readonly #views = new ViewCache();
-  /** The indexes of the signed fields, sorted by their keys. Valid for this scan and layout. */
+  /** The indexes of the signed fields, sorted by their keys. Valid for `#scan` and `#layout`. */
   readonly #order = new Int32Array(SCANNED_FIELDS_MAX);
   #signedCount = 0;
   #scan: HeaderScan | undefined;
   #layout = 0;
   #signatureIndex = -1;
 
-  /** Copies the signature and the signed bytes. If it returns false, `isSignedWith` must decide. */
+  /** Copies the signature and the signed bytes. Returns false if the frame needs the full decoder. */
   read(scan: HeaderScan, buffer: Buffer): boolean {
     if ((scan !== this.#scan || scan.layout !== this.#layout) && !this.#sort(scan, buffer)) {
       return false;
@@ -111,7 +111,7 @@ export class ScannedSignature {
     };
   }
 
-  /** Copies the signed values and returns their end. Each copy overwrites the last one's extra bytes. */
+  /** Copies the signed values and returns their end. A copy may write up to three bytes too many. */
   #copyValues(scan: HeaderScan, buffer: Buffer): number {
     const { origin, valueStarts, valueEnds, escaped } = scan;
     const { buffer: content, view: into } = this.#memory;
@@ -149,7 +149,7 @@ export class ScannedSignature {
     return end - start === SIGNATURE_BYTES;
   }
 
-  /** Returns false if there is no signature, if two keys are the same, or if a key is not ASCII. */
+  /** Sorts the fields by key. Fails if there is no signature, or a key is repeated or not ASCII. */
   #sort(scan: HeaderScan, buffer: Buffer): boolean {
     const order = this.#order;
     this.#scan = undefined;

@@ -17,11 +17,11 @@ import {
   SigningKey,
 } from './scanned-signature.ts';
 
-/** Shared memory for frames and keys. A little more than the largest read from a socket. */
+/** Size of the shared memory for frames and keys: a little more than the largest socket read. */
 export const JOB_BYTES = 257 * 1024;
 /** Maximum number of open jobs; a power of two. Further frames get no job. */
 const JOBS_MAX = 1024;
-/** Waking the verifier costs about as much as checking a few signatures. */
+/** The verifier is woken only after this many jobs, because a wake-up costs as much as a few checks. */
 export const JOBS_PER_WAKE_UP = 8;
 
 /** Indexes into the shared words. Each counter has its own cache line. The rest are arrays by slot. */
@@ -36,7 +36,7 @@ const WORDS = RESULTS + JOBS_MAX;
 /** The part that the event loop uses: it adds jobs and reads their results. */
 export class SignatureJobs {
   readonly memory: SharedArrayBuffer = new SharedArrayBuffer(JOB_BYTES + 4 * WORDS);
-  /** The caller puts frames and the blocks of keys here. */
+  /** The caller puts the frames and the `block` of each `SigningKey` here. */
   readonly bytes: Buffer = Buffer.from(this.memory, 0, JOB_BYTES);
   readonly #words = new Int32Array(this.memory, JOB_BYTES);
   #added: number;
@@ -79,7 +79,7 @@ export class SignatureJobs {
       if ((words[STARTS + slot] as number) > start) break;
       this.#passed = (job + 1) | 0;
       if (words[STARTS + slot] !== start || words[ENDS + slot] !== end) continue;
-      // Only a hint, which saves the verifier useless work.
+      // This write is only a hint, which lets the verifier skip jobs that nobody needs.
       words[PASSED] = this.#passed;
       return Atomics.load(words, RESULTS + slot) === job;
     }

@@ -48,9 +48,7 @@ export interface AcceptedParts {
   readonly http2: HttpAcceptor | undefined;
   /** If absent, HTTP/1 is refused. */
   readonly http1: HttpAcceptor | undefined;
-  /** Called when a TLS handshake begins. */
   readonly onTls: (channel: ServerConnection) => void;
-  /** Called when the channel's connection has been handed to the HTTP server. */
   readonly release: (channel: ServerConnection) => void;
   /** Records why the connection is about to be closed. */
   readonly refuse: (channel: ServerConnection, reason: string) => void;
@@ -111,7 +109,7 @@ export class AcceptedConnection implements ConnectionEvents {
     return opening === 'HTTP/2' ? this.#parts.http2 : undefined;
   }
 
-  /** Buffers the bytes until more arrive. The time limit runs only while bytes are buffered. */
+  /** Buffers the bytes until more arrive. `OPENING_MS_MAX` applies only while bytes are buffered. */
   #buffer(bytes: Buffer): void {
     if (bytes.length === 0) {
       this.#endWaiting();
@@ -189,7 +187,7 @@ export class AcceptedConnection implements ConnectionEvents {
     events.onData(bytes);
   }
 
-  /** Answers the first request with the reason, if the whole request has arrived. */
+  /** Answers the first request with the `TLS_ONLY` error, if the whole request has arrived. */
   #refusePlain(bytes: Buffer): void {
     new FrameCutter().push(bytes, (buffer, start, end) => {
       const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));

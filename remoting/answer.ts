@@ -17,10 +17,7 @@ export const INTERNAL_ERROR = {
   remark: 'Cannot serve the request: the server had an internal error, which its log describes',
 } as const;
 
-/**
- * Uses the serialization of the request: a client that sends JSON may not understand the binary
- * form.
- */
+/** Uses the request's serialization: a client that sends JSON may not understand binary headers. */
 export function answer(
   command: Pick<Command, 'flag' | 'opaque' | 'serialization'>,
   outcome: Outgoing,
@@ -39,7 +36,7 @@ export function refusalOf(error: unknown): Outgoing | undefined {
   return { code: responseCodes.SYSTEM_ERROR, remark: error.message };
 }
 
-/** The answer for any error of a request. Logs disk and network errors, and contains bugs. */
+/** The answer for any error of a request. Logs disk and network errors. Bugs go to `internalErrors`. */
 export function refusalFor(
   { internalErrors, log }: Pick<Runtime, 'internalErrors' | 'log'>,
   request: string,

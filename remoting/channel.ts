@@ -33,15 +33,13 @@ import type { PausedInput, Turn } from './turn.ts';
 /** A frame at least this large is lent to the connection instead of copied into the output. */
 const LENT_FRAME_BYTES = 65_536;
 const DISCONNECT_FACTOR = 4;
-/** Number of frames that one connection may have handled in a long turn; fewer if costly. */
+/** A connection handles up to this many frames before it checks whether it must wait in line. */
 const FRAMES_A_SHARE = 16;
 
 export interface ChannelLimits {
   readonly frameBytesMax: number;
   readonly outputBytesMax: number;
-  /**
-   * Closes the connection when a call times out and no byte has arrived since the call was sent.
-   */
+  /** Closes the connection if a call times out and no byte has arrived since the call was sent. */
   readonly cutWhenSilent: boolean;
 }
 
@@ -68,7 +66,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   /** Number of idle sweeps since the last read or write. Counting them avoids clock reads. */
   quietSweeps = 0;
   isSingle = false;
-  /** The account that is charged for the input. If absent, the input never waits for tenants. */
+  /** The tenant account that is charged for this input. If absent, the input never waits for others. */
   account: TimeAccount | undefined;
 
   readonly #limits: ChannelLimits;
@@ -79,7 +77,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   #reads = 0;
   readonly #clock: Clock;
   readonly #cost = new Cost();
-  /** The kind of the request that has just arrived in a busy turn. */
+  /** The kind (see `kindOf`) of the request that has just arrived in a busy turn. */
   #nextKind = NO_KIND;
   /** The kind and duration of the last request that was timed. */
   #lastKind = NO_KIND;
@@ -88,16 +86,14 @@ export abstract class Channel extends Outbox implements PausedInput {
   #isShareUsed = false;
   #shareFrames = 0;
   #shareStartMs = 0;
-  /** Whether the channel has already waited in line. Then even a costly request runs next. */
+  /** Whether the channel has already waited in line. If so, its next request runs even if costly. */
   #hasWaited = false;
-  /** Requests that `goOn` has put off. No input is handled before them. */
+  /** Requests that `goOn` has delayed. They run before any new input is handled. */
   #resumed: (() => void)[] | undefined;
   #paused = false;
   /** Set by `close` or `destroy`. Input is then ignored, and nothing more is sent. */
   #ending = false;
-  /** Whether nothing can be written any more. */
   #dead = false;
-  /** Whether the connection has ended. */
   #closed = false;
 
   constructor(connection: Connection, turn: Turn, parts: ChannelParts) {
@@ -127,7 +123,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   /** Called after each read, with its size. May throw `MalformedFrame`. */
   protected onRead(_bytes: number): void {}
 
-  /** A subclass may take the bytes and return true. It must call `serveInput` by `beforeEnd`. */
+  /** A subclass may take the bytes and return true. It must call `serveInput` by `beforeEnd` at last. */
   protected divertInput(_bytes: Buffer): boolean {
     return false;
   }
@@ -182,7 +178,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     return this.#dead;
   }
 
-  /** Whether a request from this side is waiting for its answer. */
+  /** Whether a request that this side has sent is waiting for its answer. */
   get hasCalls(): boolean {
     return this.#calls.size > 0;
   }
@@ -195,7 +191,6 @@ export abstract class Channel extends Outbox implements PausedInput {
     return { remote: formatAddress(this.remote), local: formatAddress(this.local) };
   }
 
-  /** Queues a command; dropped when the connection is closed. */
   send(command: Command): void {
     if (this.#ending) return;
     if (this.waitingBytes > DISCONNECT_FACTOR * this.#limits.outputBytesMax) {
@@ -235,17 +230,14 @@ export abstract class Channel extends Outbox implements PausedInput {
     return answer;
   }
 
-  /** Sends a request that gets no answer. */
   notify(request: Outgoing): void {
     this.send(toCommand(request, this.#calls.nextOpaque(), ONEWAY_FLAG));
   }
 
-  /** Passes an answer to the call that waits for it. */
   settle(answer: Command): void {
     if (isResponse(answer)) this.#calls.settle(answer);
   }
 
-  /** Calls `run` once when the connection has ended, or at once if it has ended already. */
   onClose(run: () => void): void {
     if (this.#closed) run();
     else this.#closeListeners.push(run);
@@ -283,7 +275,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.connection.close();
   }
 
-  /** Serves no further frame until `readOn`, or until new output has been sent. */
+  /** Serves no further frame until `readOn` is called, or until new output has been sent. */
   pause(): void {
     this.#paused = true;
     this.connection.pause();
@@ -364,7 +356,8 @@ export abstract class Channel extends Outbox implements PausedInput {
     try {
       if (bytes === undefined) {
         this.cutter.resume(this.#onFrame);
-        // A limited tenant keeps its buffer: it waits again soon, and new buffers cause full GCs.
+        // A limited tenant's connection keeps its buffer: it waits again soon, and new buffers cause
+        // full GCs.
         if (this.account?.isLimited !== true) this.cutter.trim();
       } else {
         this.#putOffIfBacklog(bytes);

@@ -20,7 +20,6 @@ const QUEUED_MAX = 100_000;
 export interface ClientConnectionOwner {
   /** If present, this function gets all frames. Their bytes are valid during the call. */
   readonly onFrame?: ((buffer: Buffer, start: number, end: number) => void) | undefined;
-  /** Called for a request or a notice from the server. */
   onRequest(command: Command, connection: ClientConnection): void;
   onMalformed(connection: ClientConnection, reason: string): void;
   onEnd(connection: ClientConnection): void;

@@ -17,7 +17,7 @@ const SIDE_BYTES_MIN = 1024;
 const DETACHED_BYTES_MIN = 16_384;
 const NOTHING = Buffer.alloc(0);
 
-/** Gets the frame `buffer[start, end)`, valid during the call. Return false to hold back the rest. */
+/** Gets the frame `buffer[start, end)`, valid during the call. Return false to delay later frames. */
 export type OnFrame = (buffer: Buffer, start: number, end: number) => boolean;
 
 export class FrameCutter {
@@ -51,7 +51,7 @@ export class FrameCutter {
     return (this.unfinishedBytes || Number.POSITIVE_INFINITY) - this.#sideBytes;
   }
 
-  /** Returns the first bytes of the next frame if `bytes` may complete it; else undefined. */
+  /** Returns the first bytes of the next frame if `bytes` may complete that frame; else undefined. */
   completedBy(bytes: Buffer): Buffer | undefined {
     const all = this.#sideBytes + bytes.length;
     if (this.#heldBack || all < PREFIX_BYTES) return undefined;
@@ -64,7 +64,6 @@ export class FrameCutter {
     this.#heldBack = true;
   }
 
-  /** Allocates memory for the whole unfinished frame. */
   makeRoom(): void {
     if (this.unfinishedBytes > this.#side.length) this.#grow(this.unfinishedBytes);
   }
@@ -80,9 +79,7 @@ export class FrameCutter {
     return head;
   }
 
-  /**
-   * Delivers every frame that `bytes` completes. After a `MalformedFrame` the stream is unusable.
-   */
+  /** Delivers every frame that `bytes` completes. After a `MalformedFrame` the stream is unusable. */
   push(bytes: Buffer, onFrame: OnFrame): void {
     if (this.#heldBack) {
       this.#keep(bytes, 0, bytes.length);
@@ -102,7 +99,6 @@ export class FrameCutter {
     if (position < bytes.length) this.#keep(bytes, position, bytes.length);
   }
 
-  /** Continues after `onFrame` has returned false. */
   resume(onFrame: OnFrame): void {
     if (!this.#heldBack) return;
     this.#heldBack = false;
@@ -162,7 +158,7 @@ export class FrameCutter {
     this.#side = grown;
   }
 
-  /** The whole length of the frame at `position`, checked against its first eight bytes. */
+  /** The whole length of the frame at `position`. Throws if its first eight bytes are invalid. */
   #frameBytes(bytes: Buffer, position: number): number {
     const length = bytes.readInt32BE(position);
     if (length < PREFIX_BYTES - 4 || length > this.#frameBytesMax - 4) {

@@ -9,7 +9,7 @@
  */
 import type { Clock } from '../runtime/mod.ts';
 
-/** Rates are measured over this many periods. */
+/** Rates are measured in windows of this many periods (`periodMs`). */
 const WINDOW_PERIODS = 50;
 const WINDOW_MS_MIN = 20;
 /** Gathering starts if it would join at least this many turns into one. */
@@ -18,24 +18,23 @@ const TURNS_JOINED_MIN = 2;
 const TURN_REQUESTS_MAX = 8;
 /** Gathering stops if the request rate falls below this share of the rate without pauses. */
 const RATE_SHARE_MIN = 0.85;
-/** The same limit for a single client, whose rate varies more. */
+/** Like `RATE_SHARE_MIN`, for a single client, whose rate varies more. */
 const CLIENT_SHARE_MIN = 0.7;
-/** Requests per window from which a client is busy. Pauses cost slower clients under a third. */
+/** A client is busy from this many requests per window. Pauses slow other clients by under a third. */
 const BUSY_REQUESTS = 20;
 /** After this many windows the rate without pauses is measured again. */
 const WINDOWS_MAX = 50;
-/** While attempts fail, the number of windows between them doubles, up to this limit. */
+/** After each failed gathering attempt, the wait grows about fourfold, up to this many windows. */
 const BACKOFF_WINDOWS_MAX = 256;
 
 /** Counts a client's requests in one measurement: without pauses, or in one gathering attempt. */
 export class ClientRequests {
   span = 0;
   count = 0;
-  /** The turn of the client's last request. */
   turn = -1;
   /**
-   * Number of the client's pulls that waited for messages. That many requests are not counted, because
-   * a consumer that keeps up gets the same messages with fewer pulls.
+   * Number of the client's pulls that waited for messages. That many of its next requests are not
+   * counted, because a consumer that keeps up gets the same messages with fewer pulls.
    */
   ahead = 0;
   /** Requests per millisecond without pauses; only for busy clients. */
@@ -85,9 +84,7 @@ export class Gathering {
     if (++client.count === BUSY_REQUESTS && this.#gatheringWindows === 0) this.#busy.push(client);
   }
 
-  /**
-   * Call this when the answers of a turn have been sent. It may block for the rest of the period.
-   */
+  /** Call this when the answers of a turn have been sent. It may block for the rest of the period. */
   endTurn(): void {
     const nowMs = this.#clock.monotonicMs();
     this.#turn++;

@@ -30,7 +30,6 @@ interface Outcome {
   readonly body?: Buffer;
 }
 
-/** The header may be left out when none of its members is required. */
 export type Response<T extends RequestTable, N extends RequestName<T>> = Outcome &
   (Record<string, never> extends ResponseHeader<T, N>
     ? { readonly header?: ResponseHeader<T, N> }

@@ -22,7 +22,6 @@ export class NameServerClient {
     this.follow(addresses);
   }
 
-  /** Replaces the list of name servers. */
   follow(addresses: readonly string[]): void {
     this.#addresses = addresses;
     // Start at a random name server, so that clients that start together are spread out.
@@ -67,7 +66,7 @@ export class NameServerClient {
     return Promise.all(calls);
   }
 
-  /** Undefined if no broker has the topic. If the answer is a guess, asks the next name server. */
+  /** Undefined if no broker has the topic. If "not found" has `isGuessed`, asks the next name server. */
   async findRouteData(topic: string, signal?: AbortSignal): Promise<TopicRouteData | undefined> {
     for (let tries = 1; ; tries++) {
       const { index, reply } = await this.#ask(nameServerRequests.GET_ROUTEINFO_BY_TOPIC, {
@@ -84,7 +83,7 @@ export class NameServerClient {
   }
 }
 
-/** Detects a name server that still refuses routes (`needWaitForService`), also RocketMQ's. */
+/** Whether a name server, of Gantry or RocketMQ, still refuses routes (`needWaitForService`). */
 function isStarting(error: unknown): boolean {
   return error instanceof RemoteRefusal && error.remark.includes('name server not ready');
 }

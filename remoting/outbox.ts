@@ -46,7 +46,6 @@ export abstract class Outbox implements Flushable {
     this.turn = turn;
   }
 
-  /** Whether nothing can be written any more. */
   protected abstract readonly isDead: boolean;
   /** Called whenever all written bytes have been sent. */
   protected abstract emptied(): void;
@@ -83,7 +82,6 @@ export abstract class Outbox implements Flushable {
     if (!this.#marked) this.mark();
   }
 
-  /** Writes what this turn gathered. Called by the turn. */
   flush(): void {
     this.#marked = false;
     if (this.isDead) {
@@ -119,7 +117,7 @@ export abstract class Outbox implements Flushable {
     this.turn.mark(this);
   }
 
-  /** Called on the connection's drain, when all written bytes have been sent. */
+  /** Call this when the connection has sent all written bytes. */
   protected drained(): void {
     if (this.#aside !== undefined) {
       if (this.output.length === 0) this.output = this.#aside;
@@ -129,7 +127,6 @@ export abstract class Outbox implements Flushable {
     this.#allLeft();
   }
 
-  /** Drops all output. Call this when the connection has ended. */
   protected discard(): void {
     this.#dropTurn();
     this.#unsentBytes = 0;
@@ -145,7 +142,7 @@ export abstract class Outbox implements Flushable {
     if (this.outputEnd === 0 && this.#segments === undefined) this.output = NOTHING;
   }
 
-  /** Returns the buffer to a pool, so that memory grows only with the connections of one turn. */
+  /** Returns the buffer to a pool, so that only the connections of the current turn hold a buffer. */
   #shareOutput(): void {
     const { freeOutputs } = this.turn;
     if (freeOutputs.length < FREE_OUTPUTS_MAX) freeOutputs.push(this.output);
@@ -169,7 +166,7 @@ export abstract class Outbox implements Flushable {
     this.#segmentStart = this.outputEnd;
   }
 
-  /** Replaces `output` by a larger buffer. Segments keep the old one; the other bytes are moved. */
+  /** Replaces `output` by a larger buffer. Copies only the bytes that are not yet in `#segments`. */
   #grow(bytes: number): void {
     const kept = this.outputEnd - this.#segmentStart;
     const size = Math.max(OUTPUT_BYTES_MIN, 2 * this.output.length, kept + bytes);
@@ -181,7 +178,7 @@ export abstract class Outbox implements Flushable {
     this.#segmentStart = 0;
   }
 
-  /** Drops what this turn gathered; what was written before may still be on its way. */
+  /** Drops the output of this turn. Output of earlier turns may still be in the socket. */
   #dropTurn(): void {
     this.output = NOTHING;
     this.outputEnd = 0;

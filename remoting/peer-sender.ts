@@ -16,9 +16,7 @@ const SILENT_MS_MAX = 2000;
 interface Contact {
   /** The time of the peer's last message, or when the connection to it was last dropped. */
   lastMs: number;
-  /** The address that requests were last sent to. */
   address?: string;
-  /** The host from which the peer's last message came. */
   host?: string;
 }
 

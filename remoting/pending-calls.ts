@@ -12,7 +12,6 @@ const CALLS_MAX = 16_384;
 interface PendingCall {
   readonly resolve: (answer: Command) => void;
   readonly reject: (error: Error) => void;
-  /** Cancels the timer and removes the abort listener. */
   readonly disarm: () => void;
 }
 
@@ -45,7 +44,7 @@ export class PendingCalls {
     return this.#opaque;
   }
 
-  /** Waits for the answer to the request `opaque`. `what` names the call in errors. */
+  /** `what` names the call in error messages. */
   wait(opaque: number, what: string, limits: CallLimits): Promise<Command> {
     const { timeoutMs, signal, onTimeout } = limits;
     if (signal?.aborted === true) return Promise.reject(signal.reason as Error);

@@ -19,7 +19,7 @@ const V1_BYTES_MAX = 107;
 /** The length field allows 64 KiB, but the addresses and a few extensions fit in this size. */
 const V2_BYTES_MAX = 4096;
 const V2_FIXED_BYTES = 16;
-/** Bytes of an address, by the family in the upper half of the fourteenth byte. */
+/** Size of an IP address, by address family (the upper four bits of the header's 14th byte). */
 const ADDRESS_BYTES: Readonly<Record<number, number>> = { 1: 4, 2: 16 };
 
 /** Undefined while the header is incomplete. Throws `MalformedFrame` if it cannot become valid. */

@@ -16,13 +16,12 @@ export class RemoteRefusal extends Error {
     this.answer = answer;
   }
 
-  /** What the code means; undefined for an unknown code. */
   get failure(): FailureName | undefined {
     return findFailure(this.code);
   }
 }
 
-/** Whether a standby refused the request. It has done nothing; new routes lead to the primary. */
+/** Whether a standby site refused the request. If so, nothing was done; new routes name the primary. */
 export function isStandbyRefusal(error: unknown): boolean {
   return error instanceof RemoteRefusal && error.answer.fields['isStandby'] === 'true';
 }

@@ -30,7 +30,6 @@ const SWEEPS = 8;
 
 export interface RemotingClientOptions {
   readonly connectTimeoutMs?: number;
-  /** For calls that give no `timeoutMs`. */
   readonly callTimeoutMs?: number;
   /** A connection is closed after this time without input or output. */
   readonly idleMs?: number;
@@ -41,7 +40,9 @@ export interface RemotingClientOptions {
    * this is absent, the requests are dropped.
    */
   readonly onRequest?: (command: Command, connection: ClientConnection) => void;
-  /** Gets every frame undecoded, for a caller that encodes its own requests. Calls never resolve. */
+  /**
+   * Gets every frame undecoded, for a caller that encodes requests itself. `call` then never resolves.
+   */
   readonly onFrame?: ClientConnectionOwner['onFrame'];
   /** Called for each new connection, also after a reconnect. */
   readonly onConnected?: (address: string) => void;
@@ -59,7 +60,6 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A request that is described by a row of a table in `protocol/requests`. */
 export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'> {
   readonly header: Q;
   readonly body?: Buffer;
@@ -70,7 +70,6 @@ export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'>
   readonly outcomes?: readonly number[];
   /** Completes "Cannot …" if the request is refused. */
   readonly what?: string;
-  /** Whether to send the header in the binary form. */
   readonly binary?: boolean;
 }
 
@@ -99,7 +98,7 @@ export class RemotingClient implements AsyncDisposable {
   readonly #turn: Turn;
   readonly #limits: ChannelLimits;
   readonly #connections = new Map<string, ClientConnection>();
-  /** Replaced connections. They stay open for their answers, until they are idle. */
+  /** Replaced connections. They stay open to receive pending answers, until they are idle. */
   readonly #former = new Map<ClientConnection, string>();
   readonly #newestHeartbeats = new WeakMap<ClientConnection, Promise<Command>>();
   readonly #dialling = new Map<string, Promise<ClientConnection>>();
@@ -133,7 +132,8 @@ export class RemotingClient implements AsyncDisposable {
     this.#newestHeartbeats.set(connection, answer);
     const command = await answer;
     if (command.code !== responseCodes.GO_AWAY) return command;
-    // Do not repeat a heartbeat that has a successor, which it would undo. Reconnect at the next one.
+    // Repeating an old heartbeat would undo a newer one. So skip it, and reconnect at the next
+    // heartbeat.
     if (this.#newestHeartbeats.get(connection) !== answer) {
       return { ...command, code: responseCodes.SUCCESS, remark: undefined };
     }
@@ -152,7 +152,6 @@ export class RemotingClient implements AsyncDisposable {
     return this.#connect(address, this.#options.connectTimeoutMs);
   }
 
-  /** Sends a typed request. Rejects with a `RemoteRefusal` if the response code is not accepted. */
   async request<Q, A>(
     address: string | Address,
     row: TypedRow<Q, A>,
@@ -214,7 +213,6 @@ export class RemotingClient implements AsyncDisposable {
     return [...this.#connections.keys()];
   }
 
-  /** The remote address of the connection to `address`, if there is a connection. */
   findRemote(address: string | Address): Address | undefined {
     return this.#connections.get(shown(address))?.remote;
   }
@@ -240,7 +238,10 @@ export class RemotingClient implements AsyncDisposable {
     return [...this.#connections.values(), ...this.#former.keys()];
   }
 
-  /** Replaces a connection. New calls wait for a last heartbeat, so they overtake no older call. */
+  /**
+   * Replaces a connection. So that new calls do not overtake older calls, they wait until the old
+   * connection has answered one more heartbeat.
+   */
   #replace(key: string, connection: ClientConnection, heartbeat: Outgoing): void {
     if (this.#connections.get(key) !== connection || connection.closed) return;
     this.#connections.delete(key);

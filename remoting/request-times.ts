@@ -1,6 +1,4 @@
-/**
- * How long requests take: one histogram with RocketMQ's name and labels, for every kind of server.
- */
+/** How long requests take: one histogram with RocketMQ's name and labels, for every kind of server. */
 import { type HistogramSeries, histogram, type Meter } from '../metrics/mod.ts';
 import { isOneway, responseCodeName, responseCodes } from '../protocol/mod.ts';
 import type { DispatchHooks } from './dispatcher.ts';
@@ -13,7 +11,6 @@ export const requestMetrics = {
   ),
 } as const;
 
-/** A dispatcher's hook that times requests. */
 export function timeRequests(
   shown: Meter<typeof requestMetrics>,
 ): NonNullable<DispatchHooks['onDone']> {

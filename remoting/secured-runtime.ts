@@ -16,7 +16,6 @@ import { type ClientTls, dialTls } from './tls-client.ts';
 import { clientTlsOf, type TlsSettings } from './tls-settings.ts';
 
 interface SecuredNetwork extends Network {
-  /** The underlying network, without TLS. */
   readonly plain: Network;
   readonly credentials: Credentials | undefined;
 }
@@ -36,7 +35,6 @@ export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
   });
 }
 
-/** A copy of `runtime` whose clients sign every request. */
 export function signing(runtime: Runtime, credentials: ClientCredentials | undefined): Runtime {
   return credentials === undefined
     ? runtime

@@ -25,15 +25,12 @@ const OPENING_MS = { plain: 1, tls: 3 };
 export interface ConnectionOwner {
   onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void;
   onMalformed(connection: ServerConnection, reason: string): void;
-  /** The answer for an exception in `work`. */
   refusalFor(work: string, error: unknown): Outgoing;
-  /** Called when the memory budget ends the connection to free its buffers. */
   onEvicted(connection: ServerConnection, bytesMax: number): void;
   onEnd(connection: ServerConnection): void;
 }
 
 export interface ServerConnectionParts extends BudgetedParts {
-  /** The listener that accepted the connection. */
   readonly listener: ListenerOptions;
   readonly signatures?: SignatureThread;
 }
@@ -45,20 +42,20 @@ export interface ListenerOptions {
 }
 
 export class ServerConnection extends BudgetedChannel {
-  /** False until the first frame has arrived. */
   isAdmitted = false;
   /** Number of this client's requests that are still open after the turn in which they came. */
   openRequests = 0;
   waitingBodyBytes = 0;
   /** The user of the current request, as the access check has found it; may be empty. */
   userName = '';
-  /** The key of the last request that passed the fast access check, or of a tenant's large one. */
+  /**
+   * The key that signed the last request that passed the fast access check, or a tenant's large
+   * request.
+   */
   signingKey: SigningKey | undefined;
-  /** Undefined without TLS. */
   tls: TlsPeer | undefined;
   /** Whether the peer was admitted as a replica, which gets the whole log. */
   isReplica = false;
-  /** Whether the connection began with a PROXY header. */
   isProxied = false;
   /** Whether the client was told to continue on a new connection. */
   wasSentAway = false;
@@ -101,7 +98,7 @@ export class ServerConnection extends BudgetedChannel {
     }
   }
 
-  /** Serves no further request until `end`. Answers are still sent. */
+  /** Serves no further request until `end` has resolved. Answers are still sent. */
   async holdInputUntil(end: Promise<void>): Promise<void> {
     this.#isHeld = true;
     this.cutter.holdBack();
@@ -111,7 +108,7 @@ export class ServerConnection extends BudgetedChannel {
     this.turn.readOn(this);
   }
 
-  /** Serves the current `frame` again after `end`, before all later frames. */
+  /** Serves the current `frame` again when `end` has settled, before all later frames. */
   repeatAfter(end: Promise<void>, frame: Buffer): void {
     void this.holdInputUntil(
       end.catch((error: unknown) => {
@@ -149,7 +146,7 @@ export class ServerConnection extends BudgetedChannel {
     return codes === undefined || codes.has(code);
   }
 
-  /** The answer for an exception in a request that bypasses the dispatcher. A bug is contained. */
+  /** The answer for an exception in a request that bypasses the dispatcher. Bugs are only logged. */
   refusalFor(work: string, error: unknown): Outgoing {
     return this.#owner.refusalFor(work, error);
   }
@@ -160,7 +157,7 @@ export class ServerConnection extends BudgetedChannel {
 
   /**
    * Ends the connection because the server is at a limit. The request in `frame` (by default the
-   * unfinished one) is answered with the reason, unless the client does not read.
+   * unfinished request) is answered with the reason, unless earlier output is still unsent.
    */
   drop(reason: string, frame = this.cutter.abandon()): void {
     const request = this.waitingBytes === 0 ? findRequest(frame) : undefined;

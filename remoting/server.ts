@@ -68,12 +68,12 @@ const CLOSE_MS_MAX = 3000;
 /** How long a client of a closed listener may still wait for its answers. */
 const ANSWER_MS = 100;
 
-/** When a turn has lasted this long, connections with much or costly input are put off. */
+/** When a turn has lasted this long, connections with much or costly input must wait. */
 const TURN_MS_MAX = 50;
 
 export interface ServerOptions {
   readonly address: Address;
-  /** A connection is closed after this time without input or output; 0: never. */
+  /** A connection is closed after this time without input or output. 0 means never. */
   readonly idleMs?: number;
   readonly frameBytesMax?: number;
   /** While more output than this waits, nothing is read from a connection. */
@@ -86,9 +86,8 @@ export interface ServerOptions {
   readonly bufferBytesMax?: number;
   /** How long requests may be delayed, so that one turn handles several of them; by default 0. */
   readonly gatheringMs?: () => number;
-  /** Whether to accept a whole burst of connections before reading. Use it if clients are costly. */
+  /** Whether to accept a whole burst of connections before reading any. Use it for costly requests. */
   readonly acceptsFirst?: boolean;
-  /** Accepts TLS connections. If it is absent, they are refused. */
   readonly tls?: ServerTls | undefined;
   /** Whether the PROXY header of a peer is trusted. If absent, all peers are trusted. */
   readonly isProxySender?: (peer: Address) => boolean;
@@ -135,7 +134,6 @@ export interface ServerParts {
   readonly onClosed?: (connection: ServerConnection) => void;
 }
 
-/** Counters since the start, for metrics. */
 export interface ServerCounts {
   connections: number;
   connectionsAccepted: number;
@@ -263,7 +261,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     client.account = shares?.newcomers;
     if (shares?.isShared) this.#runtime.network.noteShortTurns?.();
     this.#count(client, false);
-    // A full server pauses no connection, because it must see which ones are silent to close them.
+    // If the server is full, it must read all connections, to find the silent ones and close them.
     if (this.#connectionLimit.hasRoom && shares?.isShared !== true) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();
     this.counts.connectionsAccepted++;
@@ -440,7 +438,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   #dropForRoom(connection: ServerConnection, frame?: Buffer): void {
     const reason = `the server takes ${this.#connectionLimit.text}`;
     if (!connection.closed) this.#drop(connection, 'connections', reason, frame);
-    // Close at once, except for a refused new client, which still counts as silent and may linger.
+    // Close at once. Only a refused new client may close slowly, as it still counts as silent.
     if (frame === undefined) connection.destroy();
   }
 
@@ -472,7 +470,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   }
 }
 
-/** Handlers may keep the body beyond this turn, so it must be a copy. */
+/** Handlers may keep the body beyond this turn, so the body must be a copy. */
 function ownCommand(frame: Buffer, decoded: Command | undefined): Command {
   return decoded?.body.length === 0 ? decoded : decodeCommand(Buffer.from(frame));
 }

@@ -23,7 +23,6 @@ export interface ClientTls {
   readonly verifiesServer: boolean;
   /** The name that the server's certificate must have; by default the dialled host. */
   readonly serverName?: string | undefined;
-  /** Whether to connect without TLS if the handshake fails. */
   readonly fallback?: boolean | undefined;
   /** The application protocols to offer (ALPN). */
   readonly protocols?: readonly string[];
@@ -148,7 +147,7 @@ function isReset(error: Error): boolean {
   );
 }
 
-/** Handles only a close before the handshake. No data can come, as a server never sends first. */
+/** Records a close before the handshake. No data can arrive, because a server never sends first. */
 function earlyCloseEvents(early: { hasEnded?: boolean }): ConnectionEvents {
   return {
     onData: () => undefined,

@@ -50,7 +50,7 @@ export function connectionOverTls(
     slices === undefined
       ? new StreamConnection(socket, parts)
       : new SlicingConnection(socket, parts, slices);
-  // Borrow no buffer over a stream: each `resume` would read more, however much is still unread.
+  // On a duplex, use no borrowed buffer: each `resume` would read more, even if much is still unread.
   if (isDuplex) socket.on('data', (bytes: Buffer) => connection.input(bytes));
   else {
     readBorrowed(socket, (bytes) => {

@@ -21,17 +21,15 @@ const ENDED = 'the client ended the connection';
 
 export interface ServerTls {
   readonly certificates: Certificates;
-  /** Whether connections without TLS are refused. */
   readonly isEnforced: boolean;
   /** Whether clients are asked for a certificate, and refused without one. */
   readonly clientCertificate: 'none' | 'optional' | 'require';
-  /** Whether that certificate must come from an authority that is trusted. */
+  /** Whether the client's certificate must come from a trusted authority. */
   readonly verifiesClients: boolean;
   /** Whether a name in a verified certificate may sign a user in. If absent, no name may. */
   readonly isClientName?: ((name: string) => boolean) | undefined;
 }
 
-/** What the TLS connections of a server share. */
 export interface TlsLimits {
   readonly handshakes: HandshakeTurns;
   readonly slices: SliceAllowance;
@@ -39,9 +37,9 @@ export interface TlsLimits {
 
 export interface Handshake {
   readonly clock: Clock;
-  /** Absent for a port with few connections, whose owners bound their writes. */
+  /** Absent for a port with few connections, whose owners limit their own writes. */
   readonly limits?: TlsLimits;
-  /** Whether ALPN chooses `h2`, which gRPC needs, or else `http/1.1`. */
+  /** Whether ALPN offers `h2`, which gRPC needs, and `http/1.1`. If false, ALPN is not used. */
   readonly offersHttp2: boolean;
   /** Returns the receiver of the secure connection's events. */
   readonly onSecure: (connection: Connection, peer: TlsPeer) => ConnectionEvents;

@@ -26,7 +26,6 @@ export interface Flushable {
 export interface PausedInput {
   /** The expected duration of the next request; 0 unless that request is costly. */
   readonly expectedMs: number;
-  /** Whether only one request waits. */
   readonly isSingle?: boolean;
   readOn(): void;
 }
@@ -34,15 +33,14 @@ export interface PausedInput {
 export type EndingTurn = Pick<Turn, 'elapsedMs'>;
 
 export interface TurnHooks {
-  /** Runs when all input has been read. What this hook serves still belongs to the turn. */
+  /** Runs when all input has been read. Requests that this hook serves still belong to this turn. */
   readonly afterInput?: (() => void) | undefined;
   /** Runs when all input has been handled, before anything is written. */
   readonly beforeAnswers?: (() => void) | undefined;
   /** Runs after the answers are sent. Outboxes that it marks are written in the same turn. */
   readonly afterAnswers?: ((turn: EndingTurn) => void) | undefined;
-  /** Runs when all output of the turn has been sent. */
   readonly afterTurn?: (() => void) | undefined;
-  /** While this returns true, every turn counts as long, and put-off input keeps waiting. */
+  /** While this returns true, every turn counts as long, and input that is in line keeps waiting. */
   readonly mustBeShort?: (() => boolean) | undefined;
   /** Larger requests are held back while this returns true. */
   readonly hasBacklog?: (() => boolean) | undefined;
@@ -143,7 +141,7 @@ export class Turn {
     this.backlog.planTurn();
   }
 
-  /** Serves at least one held input in each turn, so that held inputs do not starve on a busy server. */
+  /** Serves at least one input from `backlog` in each turn, so that none starves on a busy server. */
   #serveHeld(): void {
     for (let input = this.backlog.takeNext(); input; input = this.backlog.takeNext()) {
       input.readOn();
@@ -162,7 +160,10 @@ export class Turn {
     this.#hasCostlyWaiting = last > 1;
   }
 
-  /** Serves a line for `msMax`. Input still unread in the kernel is charged now, as it runs next. */
+  /**
+   * Serves a line for `msMax`. An input is charged at least its `expectedMs`, because its request may
+   * still be in the kernel, and then runs right after this turn.
+   */
   #serve(line: Set<PausedInput>, msMax: number): void {
     const sliceMs = msMax / line.size;
     let [count, spentMs] = [line.size, 0];

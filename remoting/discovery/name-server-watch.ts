@@ -11,7 +11,7 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 
-/** The pause between attempts until there is a first list. */
+/** The pause between attempts, until the first list of name servers has been found. */
 const RETRY_MS = 1000;
 
 export interface NameServerSource {
@@ -29,7 +29,6 @@ export class NameServerWatch {
   #timer: Timer | undefined;
   #isStopped = false;
 
-  /** Asks the source at once. */
   constructor(
     runtime: Runtime,
     source: NameServerSource,

@@ -13,7 +13,7 @@ const CHECK_MS = 50;
 export interface BacklogParts {
   readonly clock: Pick<Clock, 'after'>;
   readonly hasBacklog: () => boolean;
-  /** Asks for a turn that calls `takeNext`. */
+  /** Schedules a turn that calls `takeNext`. */
   readonly schedule: () => void;
 }
 
@@ -45,7 +45,6 @@ export class Backlog<Input> {
     return true;
   }
 
-  /** Returns the next held input that may continue, if any. */
   takeNext(): Input | undefined {
     if (this.#held.size === 0 || this.#parts.hasBacklog()) return undefined;
     const input = this.#lanes.take(this.#lanes.next);

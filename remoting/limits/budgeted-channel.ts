@@ -7,9 +7,9 @@ import { COUNTED_BYTES_MIN, type Holder, type MemoryBudget } from './memory-budg
 
 /** A larger frame is read only when the budget has room for all of it. */
 const LARGE_FRAME_BYTES = 262_144;
-/** The same limit for forwarded answers: thousands of clients may get one at the same moment. */
+/** Like `LARGE_FRAME_BYTES`, for forwarded answers, which thousands of clients may get at once. */
 const LARGE_PASSED_FRAME_BYTES = 65_536;
-/** A whole frame counts as progress of the peer, and so does this much of a frame. */
+/** The peer has made progress if it has sent a whole frame, or this many bytes of a frame. */
 const PROGRESS_BYTES = 65_536;
 
 export interface BudgetedParts extends ChannelParts {
@@ -71,7 +71,7 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     return this.budget?.isCrowded === true;
   }
 
-  /** The current size limit for answers that could also be sent later. */
+  /** The current size limit for answers that can be delayed. */
   get answerBytesMax(): number {
     if (!this.isCrowded) return Number.POSITIVE_INFINITY;
     return this.budget?.isNearlyFull === true ? COUNTED_BYTES_MIN : LARGE_FRAME_BYTES;

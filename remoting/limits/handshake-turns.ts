@@ -15,7 +15,7 @@ import {
 
 /** Minimum time charged for a step, because Node may do the real work after the step. */
 const STEP_MS = 0.5;
-/** Maximum number of handshakes whose later steps run unpaced, perhaps all in one turn. */
+/** Maximum number of handshakes whose later steps do not wait, and so may all run in one turn. */
 export const UNPACED_MAX = 128;
 
 type Waiting = Pick<Connection, 'handTo' | 'pause' | 'resume' | 'remote'>;

@@ -5,9 +5,9 @@ import { FRAME_BYTES_MAX } from '../frame-cutter.ts';
 
 /** Even a small server takes this many connections, if its limit of open files allows it. */
 const CONNECTIONS_MIN = 20_000;
-/** Memory per connection. An idle one needs a third of this, in the process and the kernel. */
+/** Memory planned for each connection. An idle one uses a third of this, kernel memory included. */
 const MEMORY_PER_CONNECTION = 16_384;
-/** Memory per TLS connection. An idle one needs a third of this. */
+/** Memory planned for each TLS connection. An idle one uses a third of this. */
 const MEMORY_PER_TLS_CONNECTION = 163_840;
 /** Open files reserved for the store, replication, management port and outgoing calls. */
 const RESERVED_FILES = 1024;

@@ -23,7 +23,6 @@ const SEARCH_MS = 5;
 
 export interface Holder {
   readonly heldBytes: number;
-  /** Size of the holder's unsent output. */
   readonly waitingBytes: number;
   /** Whether the holder is waiting for its client to send or to read. */
   readonly isBusy: boolean;
@@ -65,7 +64,6 @@ export class MemoryBudget {
     return this.usedBytes > this.#bytesMax / 2;
   }
 
-  /** Whether large frames wait for memory. */
   get hasQueue(): boolean {
     return hasAny(this.#waiting.keys(), ({ mayRead }) => mayRead);
   }
@@ -187,9 +185,9 @@ export class MemoryBudget {
   }
 
   /**
-   * Finds the holders that must give way to a request of `bytes`: their request is at least twice as
-   * large, and has been arriving for a long time. The oldest is spared, so that slow clients make
-   * progress.
+   * Finds the holders to drop in favour of a request of `bytes`: their request is at least twice as
+   * large, and has been arriving for `STALL_MS`. The oldest requests, up to a quarter of the limit, are
+   * spared, so that slow clients make progress.
    */
   #findSlow(bytes: number): Set<Holder> {
     const slow = new Set<Holder>();

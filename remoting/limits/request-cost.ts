@@ -4,7 +4,6 @@
  * in a row count.
  */
 
-/** A request that takes this long is costly. */
 export const COSTLY_MS = 0.5;
 /** Above this size, requests count as the same kind only if their sizes are within a factor of 2. */
 const SMALL_BYTES_MAX = 8192;
@@ -30,10 +29,10 @@ export class Cost {
   }
 }
 
-/** The cost of each kind whose last request was costly. Unknown codes leave no entry. */
+/** The cost of each request kind (`kindOf`) whose last request was costly. */
 export class KindCosts {
   readonly #costs = new Map<number, Cost>();
-  /** A kind that is known to have no entry. It saves a lookup for each of many equal requests. */
+  /** A kind that has no entry in `#costs`. This saves lookups if many equal requests arrive. */
   #cheapKind = NO_KIND;
 
   note(kind: number, ms: number): void {

@@ -17,7 +17,7 @@ const OWN_RATIO = 1 / 4;
 export class SharedLimits {
   readonly budget: MemoryBudget;
   readonly #parts: SharedLimitsParts;
-  /** The kind of client of each connection, the oldest first. */
+  /** The open connections, oldest first, each with the kind of its client. */
   readonly #open = new Map<Channel, string>();
   /** Open connections and those being made, by kind of client. */
   readonly #counts = new Map<string, number>();

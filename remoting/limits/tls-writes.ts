@@ -55,7 +55,7 @@ export class SlicingConnection extends StreamConnection {
     super.handTo(this.#before(events));
   }
 
-  /** As on a socket, a write counts in full until it is completely sent, as it holds its memory. */
+  /** As on a socket, a write counts in full until all of it is sent, because its memory stays in use. */
   override get unsentBytes(): number {
     return this.#isOpen ? this.#lentBytes : super.unsentBytes;
   }
@@ -102,7 +102,6 @@ export class SlicingConnection extends StreamConnection {
     };
   }
 
-  /** Returns whether all output has been sent. */
   #sendOn(): boolean {
     this.#isSending = false;
     while (this.#queue.length > 0 && !this.#isSending) {

@@ -10,7 +10,10 @@ import { WaitingInput } from './waiting-input.ts';
 const PERIOD_MS = 100;
 /** A period with fewer signed requests does not show whether the thread is useful. */
 const REQUESTS_PER_MS_MIN = 4;
-/** The thread is used after `periods` in a row above `BEGIN.share`. `END` is the reverse. */
+/**
+ * The thread is used after `BEGIN.periods` periods in a row with a CPU share above `BEGIN.share`. Its
+ * use ends after `END.periods` periods below `END.share`.
+ */
 const BEGIN = { share: 0.8, periods: 8 };
 const END = { share: 0.65, periods: 3 };
 /** The thread and its memory are released after this long without use. */
@@ -44,7 +47,6 @@ export class SignatureThread {
     this.#secondThread = runtime.secondThread;
   }
 
-  /** Call it when all input of a turn has been read. */
   endInput(): void {
     this.input?.serveAll();
     const requests = this.turnRequests - JOBS_PER_WAKE_UP;

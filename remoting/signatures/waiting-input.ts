@@ -57,7 +57,6 @@ export class WaitingInput {
     this.#addJobs(span);
   }
 
-  /** Serves the waiting input now if any of it is from `source`. */
   serve(source: SignedSource): void {
     if (this.#spans.has(source)) this.serveAll();
   }
@@ -74,7 +73,7 @@ export class WaitingInput {
     this.#jobs.passAll();
   }
 
-  /** The key that a frame is verified to be signed with. Call this once, while it is served. */
+  /** The key with which the thread has verified the frame, if any. Call this once, while serving it. */
   findVerifiedKey(buffer: Buffer, start: number, end: number): SigningKey | undefined {
     const span = this.#served;
     if (span === undefined || buffer !== this.#servedBytes) return undefined;

@@ -20,7 +20,7 @@ export interface FileWrite {
 export interface FileRange {
   readonly path: string;
   readonly position: number;
-  /** Number of bytes. For a folder this is 0, and the folder's listing is loaded. */
+  /** Number of bytes to load. If it is 0, `path` is a folder, and the folder's listing is loaded. */
   readonly bytes: number;
 }
 

@@ -11,11 +11,8 @@ export interface Timer {
 export interface Clock {
   /** Milliseconds since an arbitrary start; never steps back. For durations and deadlines. */
   monotonicMs(): number;
-  /**
-   * Whole milliseconds since the epoch; may jump. For times to store or show, never for waiting.
-   */
+  /** Whole milliseconds since 1970; may jump. For times to store or show, never for waiting. */
   wallMs(): number;
-  /** Runs once, `delayMs` from now. */
   after(delayMs: number, run: () => void): Timer;
   /** Runs every `periodMs`, first after one period. A slow run delays the next; runs never pile up. */
   every(periodMs: number, run: () => void): Timer;
@@ -31,7 +28,7 @@ export interface Clock {
   block?(durationMs: number): void;
 }
 
-/** Resolves after `delayMs`; rejects with the signal's reason when it is aborted first. */
+/** Rejects with the signal's reason if the signal is aborted first. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
@@ -50,9 +47,7 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
-/**
- * Resolves at the end of this turn of the event loop. Long tasks await it to let input be handled.
- */
+/** Resolves at the end of this turn. Long tasks await it, so that input is handled in between. */
 export function endOfTurn(clock: Pick<Clock, 'endOfTurn'>): Promise<void> {
   return new Promise((resolve) => {
     clock.endOfTurn(resolve);

@@ -33,7 +33,6 @@ export class ConnectionDuplex extends Duplex {
     this.#connection = connection;
   }
 
-  /** Like `Socket.ref`. */
   ref(): void {
     this.#connection.keepProcess?.(true);
   }

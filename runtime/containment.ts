@@ -16,7 +16,7 @@ export const CONTAINED = 'Contained an internal error: please report it';
 
 /** The names of errors that mean a bug. Expected failures have their own classes and names. */
 const BUG_NAMES = /^(?:Assertion|Range|Reference|Syntax|Type|URI)?Error$/;
-/** Matches the top frames of a stack. One frame is not enough: it may be `assert` or Node's code. */
+/** Matches the top four frames of a stack. The first frame alone may be `assert` or Node's code. */
 const PLACE = /(?:\n +at .{0,300}){1,4}/;
 /** Maximum number of different errors that are logged. Further errors are only counted. */
 const LOGGED_MAX = 1000;

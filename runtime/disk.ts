@@ -62,7 +62,7 @@ export interface FolderLock {
 export interface Disk {
   /** The size of the memory that the page cache may use. */
   readonly memoryBytes: number;
-  /** The used share of the heap for long-lived objects, garbage included. At 1, the process dies. */
+  /** The used share of V8's heap for long-lived objects, garbage included. At 1, the process dies. */
   measureHeap(): number;
   /** How many files and connections the process may have open; infinite if unknown. */
   readonly openFilesMax: number;
@@ -71,11 +71,13 @@ export interface Disk {
   /**
    * Opens a file for reading and writing. The mode `create` creates a missing file in an existing
    * folder. The mode `read` opens only for reading, which also works on a read-only file system. If the
-   * file `replaced` exists, the group and other users can read the new file only if they can read
-   * `replaced`. The file's owner and group are not copied.
+   * file `replaced` exists, a new file is readable by its group only if `replaced` is. The file's owner
+   * and group are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
-  /** Opens background I/O for files that are mostly on the disk of `folder`. Call it before writing. */
+  /**
+   * Opens background I/O for files that are mostly on the disk of `folder`. Call it before any write.
+   */
   openBackground(folder: string): BackgroundDisk;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;

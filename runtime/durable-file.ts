@@ -5,7 +5,7 @@
 import type { Disk } from './disk.ts';
 import { makeDurableFolder } from './durable-folder.ts';
 
-/** The new file is durable on return. After a `DiskError`, the old version is still there. */
+/** The new file is durable on return. After a `DiskError`, the file has one complete version. */
 export function replaceFile(
   disk: Disk,
   path: string,

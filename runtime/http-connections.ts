@@ -15,7 +15,7 @@ import { type Connection, type ConnectionEvents, NetworkError } from './network.
 import type { Runtime } from './runtime.ts';
 import { tlsModule } from './tls/tls-module.ts';
 
-/** Idle connections are checked this often, so they may stay twice as long. S3 allows about 20 s. */
+/** Idle connections are checked this often, so they may stay open twice as long. S3 allows 20 s. */
 const IDLE_MS = 8000;
 
 export interface HttpParts {
@@ -44,7 +44,7 @@ interface Agent extends Http.Agent {
 export class HttpConnections {
   readonly agent: Agent;
   readonly #parts: HttpParts;
-  /** The idle sockets, and whether the last check has seen them. */
+  /** The idle sockets. The value is true if the socket was already idle at the last check. */
   readonly #idle = new Map<Duplex, boolean>();
   #check: Timer | undefined;
 

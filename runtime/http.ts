@@ -27,7 +27,7 @@ const CONNECT_MS = 10_000;
 /** How long to wait for `100 Continue`, which not every server sends. */
 const CONTINUE_MS = 1000;
 const SILENT_MS = 60_000;
-/** Idle time is counted in ticks, so that a long turn of the event loop does not cause a timeout. */
+/** Time without data is counted in ticks, so that one long turn does not cause a timeout. */
 const TICK_MS = 500;
 const ANSWER_BYTES_MAX = 512 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ export interface HttpRequest {
 export interface HttpAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** The body is complete if the headers have a length or announce chunks. Otherwise it may be cut. */
+  /** May be cut off, unless the headers have a length or announce chunked encoding. */
   readonly body: Buffer<ArrayBuffer>;
 }
 
@@ -161,7 +161,7 @@ class Exchange {
     this.#silentMs = 0;
   }
 
-  /** A failure is reported by the events of the request. */
+  /** Never rejects: the request's `error` event reports a failure. */
   async #send(): Promise<void> {
     const outgoing = this.#outgoing;
     let rest = this.#asked.body;
@@ -223,7 +223,7 @@ class Body {
   }
 }
 
-/** Lets one waiter go on in each turn of the event loop. */
+/** Resolves one waiting `next` call in each turn of the event loop. */
 class Turns {
   readonly #clock: Clock;
   readonly #waiting: (() => void)[] = [];
@@ -244,7 +244,7 @@ class Turns {
   };
 }
 
-/** Frees each input buffer after Node's parser, which runs first and copies what it keeps. */
+/** Frees each input buffer. Node's parser has read the buffer before, and has copied what it keeps. */
 function freeParsedInput(socket: Duplex): void {
   socket.off('data', freeBuffer).on('data', freeBuffer);
 }

@@ -27,7 +27,6 @@ export interface ConnectionEvents {
 export interface Connection {
   readonly local: Address;
   readonly remote: Address;
-  /** Bytes that were written and are not sent yet. */
   readonly unsentBytes: number;
   /**
    * Replaces the callbacks with `events`. This lets a first owner detect the protocol and pass the
@@ -49,12 +48,12 @@ export interface Connection {
   close(): void;
   /** Ends the stream now; unsent bytes are lost. Idempotent. */
   destroy(): void;
-  /** Sets whether the connection keeps the process alive (the default). Only real sockets have it. */
+  /** Sets whether the connection keeps the process alive (the default). Only on real sockets. */
   keepProcess?(isKept: boolean): void;
   /**
    * Hands the socket over to TLS, with `unread` put back. No callback runs afterwards, and `close` and
    * `destroy` end the socket at once. Returns undefined if the socket is ending. Only real sockets have
-   * it.
+   * this method.
    */
   releaseSocket?(unread?: Buffer): ReleasedSocket | undefined;
 }
@@ -84,11 +83,10 @@ export interface ListenAddress extends Address {
 export interface Network {
   /** Whether turns of the event loop should be short now, because connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
-  /** Call it while accepting if turns are short anyway. No reader is then paused to speed up accepts. */
+  /** Call this on accept if turns are already short. No reader is then paused to speed up accepts. */
   readonly noteShortTurns?: (() => void) | undefined;
   /** Resolves a host name, or rejects with a `NetworkError`. If absent, names are used as addresses. */
   readonly lookUp?: ((host: string) => Promise<readonly string[]>) | undefined;
-  /** Rejects with a `NetworkError`, for instance when the address is in use. */
   listen(
     address: ListenAddress,
     accept: (connection: Connection) => ConnectionEvents,

@@ -2,11 +2,9 @@
 export interface Random {
   /** A whole number, 0 ≤ n < `limit` ≤ 2^32. */
   below(limit: number): number;
-  /** `count` unpredictable bytes. */
   bytes(count: number): Buffer;
 }
 
-/** A random (version 4) UUID drawn from `random`. */
 export function uuid(random: Random): string {
   const bytes = random.bytes(16);
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40;

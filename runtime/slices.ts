@@ -35,7 +35,7 @@ export class SlicedJob {
 
   readonly #runSlice = (): void => {
     if (this.#slices?.next().done === true) this.#slices = undefined;
-    // The slice may also have cancelled the job.
+    // Check again, because the slice may have cancelled the job.
     if (this.#slices !== undefined) this.#timer = continueSoon(this.#clock, this.#runSlice);
   };
 }
@@ -57,7 +57,6 @@ export function runAtOnce(slices: Slices): void {
   for (const _ of slices);
 }
 
-/** Splits `items` lazily into arrays of `size` items. */
 export function* inParts<T>(items: Iterable<T>, size: number): Generator<T[]> {
   let part: T[] = [];
   for (const item of items) {

@@ -12,7 +12,6 @@ export interface StreamParts {
   readonly remote: Address;
   readonly explain: (error: Error) => Error;
   readonly after: (delayMs: number, run: () => void) => Timer;
-  /** Creates the writer. The default is a `DirectWriter`. */
   readonly makeWriter?: (onDrain: () => void) => StreamWriter;
 }
 

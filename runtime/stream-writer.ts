@@ -42,7 +42,7 @@ export class DirectWriter implements StreamWriter {
     return stream.writableLength === 0 || this.#awaitDrain();
   }
 
-  /** Queues a callback behind all written bytes. Returns false, for `write` to pass on. */
+  /** Queues a callback behind all written bytes. Always returns false, the result for `write`. */
   #awaitDrain(): false {
     if (this.#drainAwaited) return false;
     this.#drainAwaited = true;

@@ -13,7 +13,6 @@ import {
   X509Certificate,
 } from 'node:crypto';
 
-/** A certificate and its key, in PEM form. */
 export interface KeyPair {
   readonly cert: string;
   readonly key: string;
@@ -25,7 +24,7 @@ export interface CertificateRequest {
   readonly names?: readonly string[];
   readonly nowMs: number;
   readonly validDays: number;
-  /** The signing authority, with an EC key and only a common name. If absent, it is self-signed. */
+  /** The signing authority, with an EC key and only a common name. Omit it to self-sign. */
   readonly issuer?: KeyPair;
 }
 
@@ -60,7 +59,7 @@ const ID = {
   clientAuth: '2b06010505070302',
 } as const;
 const TRUE = der(TAG.boolean, Buffer.of(0xff));
-/** The number of unused bits, then the bits. */
+/** Key usages as DER bit strings: the number of unused bits, then the bits. */
 const USAGE = { signsData: Buffer.of(7, 0x80), signsCertificates: Buffer.of(2, 0x04) };
 
 /** The certificate is valid from a day before `nowMs`, because clocks differ. */

@@ -45,7 +45,7 @@ export class ConnectionLimit<C extends Counted> {
     return `at most ${this.#max} connections${isLower ? `, or ${this.#tlsMax} with TLS` : ''}`;
   }
 
-  /** Whether there is room. It becomes false a little before silent connections must be closed. */
+  /** Becomes false at the limit. Silent connections are closed only `EXTRA` connections later. */
   get hasRoom(): boolean {
     return this.#admittedWeight + this.#silentWeight < this.#capacity;
   }

@@ -1,9 +1,8 @@
 /**
- * Does some work for each item at once, unless this work has already used up its time. In that case the
- * items wait for later turns; no item is queued twice. Items wait in lanes (one per topic, for
- * example), which are served round-robin, so that a crowded lane does not delay the others. Every
- * second item comes from a lane that was empty before, so that even hundreds of crowded lanes do not
- * delay a quiet lane.
+ * Runs `work` for each item at once, until the work has used up `SHARE_MS`. Further items wait for
+ * later turns; no item is queued twice. Items wait in lanes (one per topic, for example), which are
+ * served round-robin, so that a crowded lane does not delay the others. Every second item comes from a
+ * lane that was empty before, so that even hundreds of crowded lanes do not delay a quiet lane.
  */
 import type { Clock } from '../clock.ts';
 import { Lanes } from './lanes.ts';
@@ -37,7 +36,7 @@ export class DueWork<T> {
     this.#work = work;
   }
 
-  /** Whether the next item is done at once. */
+  /** Whether the next item is handled at once. */
   get hasTime(): boolean {
     return this.#usedMs < SHARE_MS;
   }

@@ -15,7 +15,7 @@ import type { Clock } from '../clock.ts';
 import { LogWindows, type SharedLog } from './log-windows.ts';
 
 export const SLICE_MS = 0.15;
-/** Maximum debt before an account is slowed. It allows a burst, or a process pause in a request. */
+/** An account with more debt must wait. The limit allows for a burst, or a pause of the process. */
 export const DEBT_MS_MAX = 50;
 /** A tenant counts as active for this long after its last request. */
 export const ACTIVE_MS = 10_000;
@@ -31,13 +31,13 @@ const LATER_FACTOR = 15;
 const PART_OF_LONG_TURNS = 1 / 4;
 /** An account begins to count as flooding this long after it has exceeded its share. */
 const FLOOD_AFTER_MS = 500;
-/** A tenant counts as delayed by a turn that begins within this time after its request. */
+/** A turn delays a tenant if it begins within this time after that tenant's last request. */
 const PRESENT_MS = 10;
-/** This many slices of a turn count as no delay: about 1 ms, unless other work makes turns long. */
+/** An account pays no delay charge for this many slices of a turn, which is usually about 1 ms. */
 const FREE_SLICES = 7;
 /** Maximum charge for one long turn that delays other tenants. */
 const DELAY_CHARGE_MS_MAX = 1000;
-/** While an account is above its share, the others get more slices and pay for less indirect time. */
+/** While one account is above its share, the others get more slices and pay less indirect time. */
 const PREFERRED = { slices: 4, factorMax: 2 };
 /** Slices per turn if all tenants are above their share. Short turns would then only waste time. */
 const SLICES_IF_ALL_ABOVE = 16;
@@ -67,7 +67,7 @@ export class TimeAccount {
   isActive = false;
   activeMs = 0;
   debtMs = 0;
-  /** Time used by background work. It is added to the debt with the next requests. */
+  /** Time used by background work. It is added to the debt when the tenant makes further requests. */
   owedMs = 0;
   turnMs = 0;
   floodsFromMs = Infinity;
@@ -79,7 +79,7 @@ export class TimeAccount {
     this.windows = new LogWindows(log);
   }
 
-  /** Whether the account is limited, which is the case while another tenant is active. */
+  /** Whether the account is limited. That is the case while another tenant is active. */
   get isLimited(): boolean {
     return this.shares.activeCount > (this.isActive ? 1 : 0);
   }
@@ -143,7 +143,7 @@ export class FairShares {
     return account;
   }
 
-  /** Call it before a series of steps. If it returns false, call `wait` instead of running them. */
+  /** Call this before a series of steps. If it returns false, call `wait` instead of running them. */
   begin(account: TimeAccount, nowMs: number): boolean {
     this.#setTime(nowMs);
     this.#logEnd = this.#parts.log?.end() ?? 0;
@@ -152,7 +152,7 @@ export class FairShares {
     return this.mayGoOn(account);
   }
 
-  /** Charges the time and the bytes of the log since `begin`, or since the step before. */
+  /** Charges the time used, and the bytes added to the log, since `begin` or the previous step. */
   endStep(account: TimeAccount): void {
     const nowMs = this.#parts.clock.monotonicMs();
     const ms = Math.min(Math.max(STEP_MS, nowMs - this.#nowMs), CHARGE_MS_MAX);
@@ -301,7 +301,6 @@ export class FairShares {
     }
   }
 
-  /** Pays off the account's debt. Returns the time that is left over. */
   #pay(account: TimeAccount, msPerWeight: number): number {
     const restMs =
       account.debtMs === 0 ? 0 : account.debtMs - msPerWeight * this.#weightOf(account);

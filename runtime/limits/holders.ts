@@ -1,6 +1,6 @@
 /** Finds one of the largest holders of memory, in a time that does not grow with their number. */
 
-/** Maximum number of holders that are compared. Only classes of small sizes can have more. */
+/** Maximum number of holders that are compared. Only the classes of small sizes can have more. */
 const COMPARED_MAX = 64;
 
 export class Holders<T> {

@@ -15,7 +15,6 @@ export class Shares<Owner> {
     return this.#bytes.get(owner) ?? 0;
   }
 
-  /** Sets the owner's bytes. An owner with 0 bytes is forgotten. */
   set(owner: Owner, bytes: number): void {
     this.#totalBytes += bytes - this.bytesOf(owner);
     if (bytes === 0) {

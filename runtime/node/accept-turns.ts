@@ -6,7 +6,7 @@
  * input is not read again until the backlog is empty, or for about as long as that turn took.
  */
 
-/** Turns count as long from this length. With shorter turns, a full backlog takes only 1 or 2 s. */
+/** A turn counts as long from this duration. Shorter turns accept a full backlog in 1 or 2 s. */
 const LONG_MS = 2;
 const HOLD_MS = { min: 10, max: 100 };
 /** A read this large is likely part of a large message, so its connection is not paused. */
@@ -25,7 +25,7 @@ export interface TurnClock {
 export class AcceptTurns {
   readonly #clock: TurnClock;
   readonly #held: Holdable[] = [];
-  /** `serving` is a turn that reads each connection once. `accepting` is the short turns after it. */
+  /** `serving`: one turn that reads each connection once. `accepting`: the short turns that follow. */
   #state: 'idle' | 'watching' | 'serving' | 'accepting' = 'idle';
   #hasAccepted = false;
   #turnStartMs = 0;

@@ -14,7 +14,7 @@ import { DiskThread } from './disk-thread.ts';
 import { FileSystemSync } from './file-system-sync.ts';
 import { loadInPool, PoolWrites, syncInPool } from './pool-work.ts';
 
-/** A call with this many files starts the thread. While the thread runs, it takes all calls. */
+/** A call with this many files starts the `DiskThread`, which then takes all writes and loads. */
 const THREAD_FILES_MIN = 128;
 /** From this many paths on, one sync of the file system takes less CPU than syncing each path. */
 const FILE_SYSTEM_PATHS_MIN = 1024;

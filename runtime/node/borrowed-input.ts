@@ -7,7 +7,7 @@
  */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
 
-/** A larger buffer gains nothing. One buffer is enough, because the callback consumes its data. */
+/** A larger buffer gains nothing. One buffer is enough, because each callback consumes the data. */
 const BUFFER_BYTES = 256 * 1024;
 const buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 

@@ -6,7 +6,7 @@ import type { MessagePort, Worker } from 'node:worker_threads';
 import type { FileRange, FileWrite, RunningWrites } from '../background-disk.ts';
 import { startThread } from './threads.ts';
 
-/** The thread ends when no job has had at least `BUSY_FILES` files for this long. */
+/** The thread ends if no job with at least `BUSY_FILES` files has come for this long. */
 const IDLE_MS = 30_000;
 const BUSY_FILES = 32;
 /** Indexes into `Job.progress`. `serveJobs` repeats these numbers. */
@@ -109,7 +109,6 @@ function newProgress(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
 }
 
-/** The program of the thread. */
 function serveJobs(port: MessagePort): void {
   const fs = process.getBuiltinModule('node:fs');
   const [isStopped, isRunning, count] = [0, 1, 2];

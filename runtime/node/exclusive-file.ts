@@ -56,7 +56,7 @@ function lockWithSqlite(path: string): Release | 'taken' | undefined {
 
 const FLOCK_TAKEN = 1;
 
-/** Locks with the program `flock`. The lock outlives it, because it belongs to our open file. */
+/** Locks with the program `flock`. The lock belongs to our open file, so it outlives that program. */
 export function lockWithFlock(path: string): Release | 'taken' {
   let file: number | undefined = openSync(path, 'a');
   const release = (): void => {

@@ -96,7 +96,7 @@ export class FileSystemSync {
   }
 }
 
-/** The program of the thread. It asks for paths until it gets none, and then syncs. */
+/** The program of the thread. It asks for paths until it gets an empty list, and then syncs. */
 function syncFileSystem(port: MessagePort, { descriptor, from }: Start): void {
   const fs = process.getBuiltinModule('node:fs');
   const load = process.getBuiltinModule('node:module').createRequire(from);

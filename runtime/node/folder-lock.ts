@@ -47,7 +47,6 @@ function lockInSubfolder(folder: string, subfolder: string): FolderLock {
   return { release };
 }
 
-/** `place` is the folder for the files of the lock. */
 function lockNow(folder: string, place = folder): FolderLock {
   const javaPid = findLockHolder(join(folder, JAVA));
   if (javaPid !== undefined) {

@@ -3,8 +3,8 @@
  * one, so a name that gets no answer must not delay the others:
  *
  * - A name has one lookup at a time, which all callers share.
- * - Names whose last lookup got no answer are looked up one at a time, so they block only one of the
- *   two.
+ * - Names whose last lookup got no answer are looked up one at a time, so Node's second lookup stays
+ *   free for other names.
  * - While a lookup is slow, callers get the addresses from the name's last lookup.
  */
 import type { LookupAddress } from 'node:dns';

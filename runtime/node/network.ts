@@ -27,7 +27,6 @@ import { SocketConnection } from './socket-connection.ts';
 /** Maximum number of connections that wait to be accepted, as when many clients reconnect. */
 const BACKLOG = 1024;
 
-/** Minimum time between two warnings about failed accepts. */
 const WARNING_MS = 10_000;
 
 /** Shared by all runtimes of a thread, because they also share the threads that run the lookups. */

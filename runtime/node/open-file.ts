@@ -27,7 +27,7 @@ const FLAGS = {
   read: constants.O_RDONLY,
 };
 
-/** Others get no access, as files may hold passwords. The group may read, for Kubernetes' `fsGroup`. */
+/** Other users get no access, as files may hold passwords. Kubernetes' `fsGroup` needs group access. */
 export const RIGHTS = { usual: 0o640, ofOwner: 0o600, ofOthers: 0o007, sticky: 0o1000 };
 
 export function openFile(path: string, mode: keyof typeof FLAGS, replaced?: string): OpenFile {
@@ -49,7 +49,7 @@ export function makePrivate(path: string): void {
   }
 }
 
-/** The rights for a file that replaces `replaced`. Removes a leftover at `path` that has more rights. */
+/** The rights for a file that replaces `replaced`. Deletes an old file at `path` with more rights. */
 function rightsToReplace(path: string, replaced: string): number {
   const [old, leftover] = [replaced, path].map((one) => statSync(one, { throwIfNoEntry: false }));
   const rights = RIGHTS.ofOwner | ((old?.mode ?? RIGHTS.usual) & RIGHTS.usual);
@@ -199,9 +199,7 @@ class NodeFile implements OpenFile {
     });
   }
 
-  /**
-   * Opens the same file again, even if it was renamed or replaced. Undefined if that is impossible.
-   */
+  /** Opens this file again with `O_DIRECT`, even if it was renamed. Undefined if that fails. */
   #openDirect(): number | undefined {
     if (!this.#mayReadDirect) return undefined;
     try {

@@ -18,7 +18,7 @@ import { diskError } from './disk-errors.ts';
 import { RIGHTS } from './open-file.ts';
 
 const READ_BYTES = 256 * 1024;
-/** After this time, `stop` tests whether the file or folder can be created at all. */
+/** If the pool has not created a file or folder after this time, `stop` tests whether that works. */
 const CREATION_MS = 20;
 /** If a file or folder does not exist after this time, its creation has failed. */
 const CREATION_MS_MAX = 10_000;
@@ -142,7 +142,7 @@ function canCreate({ path, isFolder }: Creation): boolean {
 export async function loadInPool(ranges: readonly FileRange[], signal: AbortSignal): Promise<void> {
   for (const [path, ofFile] of Map.groupBy(ranges, (range) => range.path)) {
     if (signal.aborted) return;
-    // The blocking call that follows reports the error.
+    // Ignore errors: the blocking read that follows the load reports them.
     await loadFile(path, ofFile).catch(() => undefined);
   }
 }

@@ -150,7 +150,6 @@ export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair
   }
 }
 
-/** Checks the texts. Returns the decrypted private key, if there is one. */
 function checkTexts(
   { certificate, key, trusted }: PemTexts,
   files: PemFiles,

@@ -10,7 +10,7 @@ export interface TlsPeer {
 
 export const UNNAMED_PEER: TlsPeer = { names: [], endMs: Number.POSITIVE_INFINITY };
 
-/** This long before its certificate expires, a client is asked to reconnect with its next certificate. */
+/** This long before its certificate expires, a client is asked to reconnect with a new one. */
 export const RECONNECT_BEFORE_MS = 120_000;
 
 /**

@@ -123,7 +123,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   /** Called after each read, with its size. May throw `MalformedFrame`. */
   protected onRead(_bytes: number): void {}
 
-  /** A subclass may take the bytes and return true. It must call `serveInput` by `beforeEnd` at last. */
+  /** A subclass may keep the bytes and return true. It must call `serveInput` by `beforeEnd`. */
   protected divertInput(_bytes: Buffer): boolean {
     return false;
   }

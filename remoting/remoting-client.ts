@@ -40,9 +40,7 @@ export interface RemotingClientOptions {
    * this is absent, the requests are dropped.
    */
   readonly onRequest?: (command: Command, connection: ClientConnection) => void;
-  /**
-   * Gets every frame undecoded, for a caller that encodes requests itself. `call` then never resolves.
-   */
+  /** Gets every frame undecoded, for a caller that encodes requests itself. `call` never resolves. */
   readonly onFrame?: ClientConnectionOwner['onFrame'];
   /** Called for each new connection, also after a reconnect. */
   readonly onConnected?: (address: string) => void;

@@ -48,10 +48,7 @@ export class ServerConnection extends BudgetedChannel {
   waitingBodyBytes = 0;
   /** The user of the current request, as the access check has found it; may be empty. */
   userName = '';
-  /**
-   * The key that signed the last request that passed the fast access check, or a tenant's large
-   * request.
-   */
+  /** The key of the last request that passed the fast check, or of a tenant's last large request. */
   signingKey: SigningKey | undefined;
   tls: TlsPeer | undefined;
   /** Whether the peer was admitted as a replica, which gets the whole log. */

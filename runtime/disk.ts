@@ -75,9 +75,7 @@ export interface Disk {
    * and group are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
-  /**
-   * Opens background I/O for files that are mostly on the disk of `folder`. Call it before any write.
-   */
+  /** Opens background I/O for files mostly on the disk of `folder`. Call it before any write. */
   openBackground(folder: string): BackgroundDisk;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;

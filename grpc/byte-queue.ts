@@ -40,7 +40,7 @@ export class ByteQueue {
     return true;
   }
 
-  /** Frees the buffer's budget. Its bytes are not changed, so a reader may keep them. */
+  /** Returns the buffer's size to the budget. The bytes stay unchanged, so a reader may keep them. */
   release(): void {
     this.#budget.freeBytes += this.buffer.length;
     this.buffer = NO_BYTES;

@@ -11,7 +11,7 @@ export const TURN_CALLS = 256;
 export const OWN_CALLS = 16;
 /** This many bytes of a large request count as one call. */
 export const CALL_BYTES = 8192;
-/** Maximum number of waiting connections, as each keeps unread input. Further reads do not wait. */
+/** Each waiting connection keeps unread input. If this many wait, further ones are served at once. */
 const WAITING_MAX = 128;
 
 export interface Waiting {

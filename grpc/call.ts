@@ -32,7 +32,7 @@ export interface Method {
 export interface Call {
   /** The address of the client, from its PROXY header if there is one. */
   readonly remote: Address;
-  /** The same object for all calls of a connection. Their input is charged to its account. */
+  /** The same object for all calls of a connection. Their input is charged to `account`. */
   readonly connection: {
     readonly closed: boolean;
     readonly remote: Address;

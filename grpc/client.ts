@@ -37,7 +37,7 @@ import { encodeSetting, readSettings } from './settings.ts';
 /** Below half of the default flow-control window, which this client never enlarges for a stream. */
 const RESPONSE_BYTES_MAX = 30_000;
 const INPUT_BYTES_MAX = 256 * 1024;
-/** Allows for answers to pings. More unsent bytes than this mean that the server does not read. */
+/** With more unsent bytes, the server counts as not reading. This leaves room for answers to pings. */
 const UNSENT_BYTES_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 const TABLE_SIZE_ZERO = 0x20;
@@ -208,7 +208,7 @@ class Link implements ConnectionEvents {
   }
 
   onDrain(): void {
-    // A server answers after it has read the request, or else the connection is ended.
+    // Nothing to do: a server answers only after reading the request, or `#finish` ends the connection.
   }
 
   onClose(error?: Error): void {
@@ -313,7 +313,7 @@ class Link implements ConnectionEvents {
   }
 }
 
-/** A text with invalid escapes is returned unchanged. */
+/** Invalid escapes are left unchanged. */
 function decodePercent(text: string): string {
   const bytes = text.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) =>
     String.fromCodePoint(Number.parseInt(hex, 16)),

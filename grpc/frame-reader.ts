@@ -70,7 +70,6 @@ export class FrameReader {
   /** A header block that waits for CONTINUATION frames. */
   #block: { streamId: number; flags: number; bytes: ByteQueue } | undefined;
 
-  /** Expects the connection preface only if the peer is a client. */
   constructor(sink: FrameSink, peer: 'client' | 'server' = 'client') {
     this.#sink = sink;
     if (peer === 'server') this.#prefaceBytes = PREFACE.length;

@@ -22,7 +22,7 @@ const OWN_BUFFER_BYTES_MAX = 8192;
 /** Includes room for frame headers and trailers. */
 const SHARED_BUFFER_BYTES = WRITE_BYTES + 8192;
 const SHARED_BUFFERS_MAX = 64;
-/** Below this, a loop is faster than `Buffer.copy`. */
+/** Up to this size, a loop is faster than `Buffer.copy`. */
 const LOOP_BYTES_MAX = 48;
 const TABLE_SIZE_ZERO = Buffer.of(0x20);
 
@@ -63,7 +63,7 @@ export class FrameWriter implements Holder {
     return this.#end + this.#lentBytes;
   }
 
-  /** Whether `bytes` of a message fit. It may write the earlier frames to make room. */
+  /** Whether `bytes` more fit into the current write. May write the earlier frames to make room. */
   makeRoom(bytes: number): boolean {
     if (this.#end + bytes <= WRITE_BYTES) return true;
     if (bytes > WRITE_BYTES || this.#lentBytes > 0 || this.#earlyWrites === EARLY_WRITES_MAX) {
@@ -79,7 +79,7 @@ export class FrameWriter implements Holder {
     this.#buffer.set(payload, at);
   }
 
-  /** RST_STREAM or WINDOW_UPDATE. */
+  /** Writes a frame whose payload is one number: RST_STREAM or WINDOW_UPDATE. */
   writeNumber(type: number, streamId: number, value: number): void {
     const at = this.#beginFrame(type, 0, streamId, 4);
     putInt32(this.#buffer, at, value);
@@ -138,7 +138,6 @@ export class FrameWriter implements Holder {
     if (this.#end === 0) this.#buffer = NO_BYTES;
   }
 
-  /** Closes the connection after all frames so far. */
   close(): void {
     if (this.#end > 0) this.#connection.write(this.#buffer.subarray(0, this.#end));
     this.discard();
@@ -188,7 +187,7 @@ export class FrameWriter implements Holder {
     this.#other = buffer;
   }
 
-  /** Returns a small buffer for reuse. A large buffer goes back to the shared buffers. */
+  /** Returns `buffer` for reuse if it is small. A large buffer goes back to `#freeBuffers`. */
   #keep(buffer: Buffer): Buffer {
     if (buffer.length <= OWN_BUFFER_BYTES_MAX) return buffer;
     const free = this.#freeBuffers;

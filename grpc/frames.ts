@@ -13,7 +13,7 @@ export const DEFAULT_WINDOW_BYTES = 65_535;
 export const PAYLOAD_BYTES_MAX = 16_384;
 export const HEADER_TABLE_BYTES = 4096;
 export const HEADER_LIST_BYTES_MAX = 16_384;
-/** A consumer keeps one long poll open for each queue. */
+/** This is high, because a consumer keeps one long poll open for each queue. */
 export const STREAMS_MAX = 10_000;
 /** The receive window of the connection and of each stream. It is refilled when half is used. */
 export const RECEIVE_WINDOW_BYTES = 16 * 1024 * 1024;

@@ -21,7 +21,7 @@ export function statedSizeOf(compressed: Buffer): number {
   return at < 0 ? 0 : compressed.readUInt32LE(at);
 }
 
-/** Returns an error if the data is not gzip, or states too small a size to get ahead in the queue. */
+/** Returns an error if the data is not gzip, or is larger than its trailer states. */
 export function gunzip(compressed: Buffer, bytesMax: number): Buffer | 'too large' | Error {
   const statedBytes = statedSizeOf(compressed);
   if (statedBytes > bytesMax && compressed.readUInt16BE(0) === MAGIC) return 'too large';

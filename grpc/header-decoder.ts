@@ -18,14 +18,14 @@ import { decodeHuffman } from './huffman.ts';
 import { LiteralCache } from './literal-cache.ts';
 import { parseTimeoutMs } from './timeout.ts';
 
-/** Up to this size, headers that are too large fail only their call, not the connection. */
+/** A header block up to this size fails only its call if it is too large, not the connection. */
 export const HEADER_BLOCK_BYTES_MAX = 4 * HEADER_LIST_BYTES_MAX;
 const scratch = Buffer.allocUnsafeSlow(Math.ceil((HEADER_BLOCK_BYTES_MAX * 8) / 5));
 
 export class HeaderDecoder {
   /** The values of the last block, by slot. If a name is repeated, the last value counts. */
   readonly values: HeaderValue[];
-  /** The names and values of the listed fields, alternating. Fields beyond the size limit are missing. */
+  /** Names and values of `SLOT.LISTED` fields, alternating. Fields beyond the size limit are omitted. */
   readonly listed: string[] = [];
   listBytes = 0;
   /** The last block has a forbidden name or value, or a pseudo-header that is repeated or comes late. */
@@ -49,7 +49,7 @@ export class HeaderDecoder {
     this.values = Array.from({ length: names.slotCount }, () => undefined);
   }
 
-  /** Throws a `ConnectionError`, because the state of the table is unknown after a broken block. */
+  /** Throws a `ConnectionError` for a broken block, because the table's state is then unknown. */
   decode(block: Buffer, start: number, end: number): void {
     const { values } = this;
     for (let slot = 0; slot < values.length; slot++) values[slot] = undefined;

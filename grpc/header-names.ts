@@ -4,7 +4,7 @@
  */
 
 export const SLOT = {
-  /** The header has no slot, and is listed with its name. */
+  /** The header has no slot. The decoder adds its name and value to `listed`. */
   LISTED: -3,
   /** Not allowed in an HTTP/2 request. */
   FORBIDDEN: -2,
@@ -75,7 +75,7 @@ export class HeaderNames {
   readonly #known: readonly Buffer[];
   readonly #listed: readonly Buffer[];
 
-  /** `httpNames` are the names and prefixes of an `HttpService`. */
+  /** `httpNames` are the `headerNames` of an `HttpService`. */
   constructor(metadataNames: readonly string[], httpNames: readonly string[] = []) {
     const names = [...new Set([...OWN_NAMES, ...metadataNames])];
     this.httpSlots = names.flatMap((name, slot) =>

@@ -28,7 +28,7 @@ export class HeaderTable {
     );
   }
 
-  /** Adds a copy. A field larger than the table empties it. */
+  /** Adds a copy of the field. A field that is larger than the table empties the table. */
   add(field: HeaderField): void {
     const bytes = sizeOf(field);
     this.#evictTo(this.#bytesMax - bytes);
@@ -71,7 +71,7 @@ export function emptyField(): HeaderField {
   return { slot: 0, name: '', nameBytes: 0, valueBytes: 0, value: undefined, hasValidValue: true };
 }
 
-/** How a field counts towards the limits of the table and of a header list. */
+/** The size with which a field counts towards the limits of the table and of a header list. */
 export function sizeOf(field: HeaderField): number {
   return field.nameBytes + field.valueBytes + FIELD_OVERHEAD_BYTES;
 }

@@ -33,7 +33,7 @@ export type RefusalStatus = 400 | 408 | 413 | 429 | 431;
 export interface HttpService {
   /** The request headers that the service reads, in lower case. A name that ends with `-` is a prefix. */
   readonly headerNames: readonly string[];
-  /** The head of a request has arrived. Returns undefined if the service has answered the request. */
+  /** Called when a request's head has arrived. Returns undefined if the service has answered. */
   open(call: HttpCall): BodyReader | undefined;
   /** Must answer the call. The call's head is empty if it could not be read. */
   refuse(call: HttpCall, status: RefusalStatus, reason: string): void;

@@ -16,7 +16,6 @@ import { Stream, type StreamOwner } from './stream.ts';
 export interface HttpOwner extends StreamOwner {
   /** Called if a request is answered early. Returns true if the answer must wait for the body's end. */
   ignoreBody(stream: HttpStream): boolean;
-  /** Omit `bytes` if the length of the body is not known. */
   sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void;
 }
 
@@ -74,7 +73,7 @@ export class HttpStream extends Stream implements HttpCall {
     this.end();
   }
 
-  /** Call it at the end of the request. */
+  /** Sends an answer that had to wait for the body's end. Call this at the end of the request. */
   sendHeldAnswer(): void {
     if (this.#heldAnswer === undefined) return;
     this.isOpen = true;

@@ -7,7 +7,7 @@ export interface Holder {
   evict(): void;
 }
 
-/** A holder that has sent nothing for this long loses its memory when another holder needs it. */
+/** A holder that has sent nothing for this long is evicted if another holder needs memory. */
 const STALL_MS = 1000;
 
 export class OutputBudget implements Budget {
@@ -33,9 +33,9 @@ export class OutputBudget implements Budget {
   }
 
   /**
-   * Evicts stalled holders until a response of this size may be queued. Returns false if that is not
-   * enough. A larger response must leave more memory free, so that its slow reader does not delay small
-   * responses.
+   * Evicts stalled holders until a response of this size may be queued. Returns false if memory is
+   * still short. A larger response must leave more memory free, so that its slow reader does not delay
+   * small responses.
    */
   makeRoom(bytes: number): boolean {
     const neededBytes = Math.min(this.#totalBytes / 8 + 4 * bytes, this.#totalBytes / 2);

@@ -117,7 +117,7 @@ export class Receiver {
     stream.request = undefined;
   }
 
-  /** Must be called before the buffers given to `receive` change. */
+  /** Copies requests that point into the current read. Call this before its buffer is reused. */
   copyBorrowed(): void {
     for (let stream = this.#borrowers.pop(); stream !== undefined; stream = this.#borrowers.pop()) {
       const { request, requestStart } = stream;
@@ -150,7 +150,7 @@ export class Receiver {
     return stop;
   }
 
-  /** Retries `append` after evicting larger messages. Returns false if this call has failed instead. */
+  /** Evicts larger messages until `append` succeeds. Returns false if `stream` itself is evicted. */
   #append(stream: Stream, append: () => boolean): boolean {
     while (!append()) {
       const largest = this.#holders.largest(stream);

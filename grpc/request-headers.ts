@@ -87,7 +87,7 @@ export class RequestHeaders extends HeaderDecoder {
     return this.#metadata;
   }
 
-  /** The header block that answers a request which is not a valid gRPC call. */
+  /** The response headers that refuse an invalid gRPC call; undefined if the call is valid. */
   findRefusal(): Buffer | undefined {
     if (this.listBytes > HEADER_LIST_BYTES_MAX) {
       return refusalHeaders(

@@ -21,7 +21,7 @@ export function trailersOf(status: number, message: string): Buffer {
   ]);
 }
 
-/** The whole response to a request that reaches no method. */
+/** The only header block of the response to a request that is refused before any method runs. */
 export function refusalHeaders(httpStatus: number, status: number, message: string): Buffer {
   return Buffer.from([
     ...encodeField(':status', String(httpStatus)),

@@ -62,7 +62,6 @@ export class Sender {
     return true;
   }
 
-  /** Like `sendMessage`, for a part of the body of a plain HTTP response. */
   sendBody(stream: Stream, body: Buffer): boolean {
     const bytes = body.length;
     const mayGo = bytes <= Math.min(this.#windowOf(stream), PAYLOAD_BYTES_MAX) && !stream.output;
@@ -73,7 +72,7 @@ export class Sender {
     return true;
   }
 
-  /** A plain HTTP response has empty trailers. */
+  /** For a plain HTTP response, `trailers` is empty. */
   sendTrailers(stream: Stream, trailers: Buffer): void {
     if (stream.output !== undefined) {
       stream.trailers = trailers;

@@ -29,7 +29,7 @@ import { Receiver } from './receiver.ts';
 import { Session, type SessionOwner, SWEEPS } from './session.ts';
 import type { SharedParts } from './streams.ts';
 
-/** The size of two budgets: one for partly received messages, one for unsent responses. */
+/** The size of each of two budgets: for partly received messages, and for unsent responses. */
 const BUDGET_BYTES = 256 * 1024 * 1024;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 
@@ -56,7 +56,7 @@ export interface GrpcServerOptions {
   readonly connectionsMax?: number;
   /** The limit for connections if all of them use TLS. */
   readonly tlsConnectionsMax?: number;
-  /** Called for each connection closed at the connection limit, and each call that fails for memory. */
+  /** Called if a connection is closed at the connection limit, or a call fails for lack of memory. */
   readonly onDropped?: (
     limit: 'grpcConnections' | 'grpcRequests' | 'grpcResponses',
     remote: Address,

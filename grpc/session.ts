@@ -256,7 +256,7 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     this.#writer.writeGoAway(this.#streams.lastAcceptedId, ERROR.NONE, '');
   }
 
-  /** Runs after each read and each write. */
+  /** Sends queued data, ends a drained connection, and pauses or resumes input. Runs after all I/O. */
   #advance(): void {
     if (this.#hasEnded) return;
     const streams = this.#streams;

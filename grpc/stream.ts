@@ -41,7 +41,7 @@ export class Stream implements Call {
   missingBytes: number | undefined;
   /** The bytes received since the last WINDOW_UPDATE. */
   receivedBytes = 0;
-  /** A copy of the message that is arriving, with its head. */
+  /** A copy of the message that is arriving, including its five-byte prefix. */
   input: ByteQueue | undefined;
   /** Holds the only message of the request, at `requestStart`, until the request ends. */
   request: Buffer | undefined;
@@ -98,7 +98,7 @@ export class Stream implements Call {
     this.#owner.end(this, status, message);
   }
 
-  /** Ends the call on behalf of the service, and notifies the service. */
+  /** Ends the call in place of the service, and tells the service by `onCancel`. */
   abort(status: number, message: string): void {
     if (!this.isOpen) return;
     this.end(status, message);

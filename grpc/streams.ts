@@ -89,7 +89,7 @@ export class Streams implements HttpOwner {
     return this.#parts.outputBudget.makeRoom(bytes);
   }
 
-  /** Delays the answer. After an early answer, curl 7 hangs, or drops the answer if a reset follows. */
+  /** Always waits: after an early answer, curl 7 hangs, or drops the answer if a reset follows. */
   ignoreBody(stream: HttpStream): boolean {
     this.#parts.receiver.release(stream);
     return true;
@@ -175,7 +175,7 @@ export class Streams implements HttpOwner {
     }
   }
 
-  /** All calls are closed first, so that no `onCancel` can write to another call. */
+  /** Closes all calls before it runs any `onCancel`, so that no callback can write to another call. */
   cancelAll(): void {
     this.closed = true;
     this.#deadlines.stop();
@@ -260,7 +260,7 @@ export class Streams implements HttpOwner {
     return undefined;
   }
 
-  /** Returns how much of the receive window is still used. */
+  /** Sends WINDOW_UPDATE if half of the receive window is used. Returns the bytes still used. */
   #refill(id: number, usedBytes: number): number {
     if (usedBytes < RECEIVE_WINDOW_BYTES / 2) return usedBytes;
     this.#writer.writeNumber(FRAME.WINDOW_UPDATE, id, usedBytes);
@@ -273,8 +273,8 @@ export class Streams implements HttpOwner {
   }
 
   /**
-   * Resets with a code that clients report as RESOURCE_EXHAUSTED. Runs `onCancel` later, not in
-   * `write`.
+   * Resets with a code that clients report as RESOURCE_EXHAUSTED. `onCancel` runs later, because it
+   * must not run inside `write`.
    */
   evict(stream: Stream): void {
     const wasOpen = stream.isOpen;

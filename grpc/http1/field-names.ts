@@ -9,7 +9,7 @@ export class FieldNames {
   readonly #byLength: (string[] | undefined)[] = [];
   readonly #prefixes: readonly string[];
 
-  /** The names and prefixes of an `HttpService`. They have only letters, digits and `-`. */
+  /** `wanted` are the `headerNames` of an `HttpService`, with only letters, digits and `-`. */
   constructor(wanted: readonly string[]) {
     this.#prefixes = wanted.filter((name) => name.endsWith('-'));
     for (const name of [...OWN_NAMES, ...wanted]) (this.#byLength[name.length] ??= []).push(name);

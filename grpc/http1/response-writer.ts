@@ -35,7 +35,7 @@ export class ResponseWriter {
   readonly #budget: OutputBudget;
   readonly #onSent: () => void;
   #stream: Stream | undefined;
-  /** The head, until it is written or queued. */
+  /** The response's status line and headers, until they are written or queued. */
   #head = '';
   #framing: Framing = 0;
   #isLent = false;
@@ -85,7 +85,7 @@ export class ResponseWriter {
     return parts.every((part) => this.#enqueue(stream, part));
   }
 
-  /** Like `write`. The stream must be closed. */
+  /** Ends the response; `stream.isOpen` must be false. Returns false if the budget is used up. */
   end(stream: Stream): boolean {
     if (this.#head !== '') this.#send(Buffer.from(this.#head));
     this.#head = '';
@@ -146,7 +146,7 @@ export class ResponseWriter {
     this.#onSent();
   }
 
-  /** A copy, because a lent view would keep the whole queue in memory. */
+  /** Sends a copy, because a view would keep the queue's whole buffer in memory. */
   #sendSlice(stream: Stream, output: ByteQueue): void {
     const end = Math.min(output.end, output.start + WRITE_BYTES);
     this.#send(Buffer.from(output.buffer.subarray(output.start, end)));

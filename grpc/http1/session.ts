@@ -31,7 +31,7 @@ import {
 import { ResponseWriter } from './response-writer.ts';
 import type { InputHolder, UnreadInput } from './unread-input.ts';
 
-/** A request's head must be complete by the second sweep, the server's periodic check of connections. */
+/** A request's head may stay incomplete for this many sweeps (periodic checks of connections). */
 const HEAD_SWEEPS_MAX = 1;
 /** A draining connection waits this long for a request that the client may have sent already. */
 const DRAIN_MS = 500;
@@ -57,7 +57,6 @@ export class Http1Session
   closed = false;
   account: TimeAccount | undefined;
   unread: ByteQueue | undefined;
-  /** The number of sweeps since the last request. */
   quietSweeps = 0;
 
   readonly #parts: Http1Parts;
@@ -67,10 +66,10 @@ export class Http1Session
   readonly #writer: ResponseWriter;
   /** The current request, from its head until its response has been sent. */
   #stream: HttpStream | undefined;
-  /** A short body that came in one piece. It is passed on within the same read, and needs no budget. */
+  /** A short body that came in one piece. It is delivered within the same read, so needs no budget. */
   #shortBody: Buffer | undefined;
   #isVersion10 = false;
-  /** The connection ends after the response to the current request, or else to the next request. */
+  /** Whether to close after the current response, or after the next one if no request is open. */
   #isLast = false;
   #hasCalled = false;
   #hasLostInput = false;
@@ -316,7 +315,7 @@ export class Http1Session
     this.#parts.turns.wait(this);
   }
 
-  /** Runs after each read. */
+  /** Pauses or resumes input, depending on how much is unread. Runs after each read. */
   #advance(): void {
     if (this.closed) return;
     const isFull = (this.unread?.length ?? 0) > HEAD_BYTES_MAX;

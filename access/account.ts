@@ -3,11 +3,11 @@ import { brokerRequests, type Command, Failure } from '../protocol/mod.ts';
 import type { FairShares, TimeAccount } from '../runtime/mod.ts';
 import type { KnownUser } from './roles.ts';
 
-/** Requests whose time grows with the length of a list. The broker cannot interrupt a request. */
+/** Requests whose duration grows with a list in their body. The broker cannot interrupt a request. */
 const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESSAGE'] as const;
 const LIST_BYTES_MAX = 256 * 1024;
 
-/** Undefined for servers and cluster administrators, and for all users until a tenant is active. */
+/** Undefined for `Super` users, and for users without a tenant until any tenant has been active. */
 export function findAccount(
   shares: FairShares,
   user: KnownUser | undefined,

@@ -105,7 +105,7 @@ export class ConfiguredUsers {
     this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
   }
 
-  /** Reads the files again if they change meanwhile, so that old and new passwords are not mixed. */
+  /** Reads a user's files twice. If they differ, reads again, so that two versions are not mixed. */
   #read(folder: string): Account | undefined {
     if (folder === '') return undefined;
     const { disk } = this.#machine;
@@ -151,7 +151,7 @@ export function ownCredentialsOf(
   };
 }
 
-/** Returns nothing for invalid JSON: the option may hold any text while authentication is off. */
+/** Returns an empty list for invalid JSON, which is allowed while authentication is off. */
 function parse(json: string, members: readonly string[]): Account {
   try {
     const value = JSON.parse(json) as Readonly<Record<string, unknown>>;

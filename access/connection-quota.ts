@@ -9,10 +9,10 @@ export interface CountedConnection {
 
 /**
  * Minimum time between searches for closed connections, so that a flood of refusals is cheap. One extra
- * search runs after the quota becomes full, because a client may connect for each request.
+ * search runs when a quota becomes full, because a client may open a new connection for each request.
  */
 const SWEEP_MS = 100;
-/** Users that have left are forgotten after this time. */
+/** Users and tenants without an open connection are forgotten at this interval. */
 const SWEEP_OF_ALL_MS = 60_000;
 /** Extra connections above a tenant's limit, so that its administrators can still get in. */
 const RESERVED_CONNECTIONS = 4;

@@ -42,7 +42,6 @@ const keysOfUsers = new WeakMap<StoredUser, readonly SigningKey[]>();
 /** Shared by all checks, because each check ends before the next begins. */
 let signature: ScannedSignature | undefined;
 
-/** The access check for one kind of request. */
 export class FastCheck {
   readonly #parts: FastCheckParts;
   readonly #name: string;
@@ -57,7 +56,7 @@ export class FastCheck {
   #layout = 0;
   #namesPerson = false;
   #tokenIndex = -1;
-  /** Caches the last decision and its inputs. A user that changes becomes a new object. */
+  /** The last decision. The next four fields are its inputs; a changed user is a new object. */
   #isPermitted = false;
   readonly #values: (string | undefined)[];
   #signer: StoredUser | undefined;
@@ -101,7 +100,7 @@ export class FastCheck {
     return this.#isPermitted;
   }
 
-  /** This getter and the next three describe the last allowed request. */
+  /** The key that signed the last allowed request. The other getters describe that request too. */
   get signingKey(): SigningKey | undefined {
     return this.#key;
   }
@@ -115,7 +114,7 @@ export class FastCheck {
     return this.#values[CLIENT] ?? this.signerName;
   }
 
-  /** Also true for a user of a tenant. */
+  /** Whether the user has a quota, or belongs to a tenant. */
   get hasQuota(): boolean {
     const user = this.#client ?? this.#signer;
     return (this.#signer?.quota ?? user?.quota ?? user?.tenant) !== undefined;
@@ -155,14 +154,16 @@ export class FastCheck {
     return signIn.isStillProved(user, buffer, scan.valueStart(index), scan.valueEnd(index));
   }
 
-  /** False if the user is slowed or sends a token: a guesser could leave before a failure counts. */
+  /**
+   * False if the user must wait after failed sign-ins, or sends a token. The full guard handles these
+   * cases, because a guesser could otherwise disconnect before its failure is counted.
+   */
   #mayTrySignature({ tokenSubject }: StoredUser, signIn: SignIn): boolean {
     if (signIn.userName === this.signerName) return true;
     if (tokenSubject !== undefined && this.#tokenIndex >= 0) return false;
     return !signIn.isSlowed(this.signerName);
   }
 
-  /** The key of `user` with which the frame is signed. */
   #findKey(
     user: StoredUser,
     scan: HeaderScan,

@@ -15,7 +15,7 @@ import { type Stranger } from './sign-in/sign-in.ts';
 import { describeBounds, needsInTenant, withinTenant } from './tenant-bounds.ts';
 
 export interface Attempt {
-  /** `listedAs` is the name of the request in whitelists. */
+  /** The request's name. `listedAs` is the name or code by which whitelists refer to it. */
   readonly request: string;
   readonly listedAs: string;
   readonly remote: Address;
@@ -24,7 +24,7 @@ export interface Attempt {
   readonly user: KnownUser | undefined;
   /** Authenticates the caller. Returns undefined if the caller really is `userName`. */
   readonly identify: (refusesStranger: () => boolean) => Stranger | undefined;
-  /** Why this user may not make the request, whatever its rules say. */
+  /** Set if this user may not make the request, whatever its rules say. The text is the reason. */
   readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
@@ -50,7 +50,7 @@ const OF_TENANT_ADMINS = {
 };
 const compiled = new WeakMap<StoredUser, readonly Rule[]>();
 
-/** The longest time a request may be held. Limited because rights are checked only on arrival. */
+/** The longest time that a long poll may wait. Rights are checked only when a request arrives. */
 export function waitMsMaxOf({ authenticationEnabled }: AccessSettings): number {
   return authenticationEnabled ? 30_000 : Number.POSITIVE_INFINITY;
 }
@@ -133,7 +133,7 @@ export class Guard {
       if (attempt.isChange) this.#noteChange(attempt, { person });
       return undefined;
     }
-    // The refusal hides the resource, which may be the topic of another user's message. The log has it.
+    // Only the log names the resource, because it may be the topic of another user's message.
     const resource = `${need.type}:${shown(need.name)}`;
     const reason = `The person's role and names give no permission for this ${attempt.request}.`;
     return this.#refuse('authorization', reason, attempt, { person, resource });
@@ -203,7 +203,7 @@ function compiledRulesOf(user: StoredUser): readonly Rule[] {
   return rules;
 }
 
-/** Whether the request names the metadata journal, which holds passwords that stay valid. */
+/** Whether the request names the metadata journal, which holds passwords. */
 function namesJournal({ needs }: Attempt): boolean {
   try {
     return needs().some(({ type, name }) => type === 'Topic' && name === METADATA_JOURNAL_TOPIC);

@@ -49,7 +49,7 @@ export interface NeedContext {
   readonly clusterName: string;
   /** The topic of the message at a log offset; undefined if there is none, or no log. */
   readonly topicAt: (logOffset: number) => string | undefined;
-  /** Like `topicAt`, but null if the message is not in memory. The check is repeated after loading. */
+  /** Like `topicAt`, but null if the message must be loaded first. The check is then repeated. */
   readonly loadedTopicAt?: (logOffset: number, command: Command) => string | null | undefined;
   /** Whether pops read retry topics named `%RETRY%group_topic`. If absent, assume that they do. */
   readonly popsOldRetryTopics?: () => boolean;
@@ -63,7 +63,7 @@ interface Names {
   readonly groups?: readonly (string | undefined)[];
   /** The topic of the stored message at the offset that the request gives. */
   readonly storedTopic?: string | undefined;
-  /** Topics that the request does not act on, but that its groups will show. */
+  /** Topics that the request does not act on, but that the groups in the request will expose. */
   readonly shownTopics?: readonly (string | undefined)[];
 }
 
@@ -77,7 +77,7 @@ const offsetInHeader = ({ fields }: Command): number => Number(fields['offset'])
 const offsetInId = ({ fields }: Command): number =>
   parseOffsetMessageId(fields['msgId'] ?? '').logOffset;
 
-/** Finds the topic of a message that may be on disk. If it is missing, `otherwise` gives the names. */
+/** Finds the topic of a message that may be on disk. If there is none, `otherwise` is used. */
 const loadedAt =
   (offsetOf: (command: Command) => number, otherwise?: (command: Command) => Names): FindNames =>
   (command, { loadedTopicAt, topicAt }) => {
@@ -147,7 +147,7 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
 
 const SEEING: readonly Action[] = ['sub', 'get', 'create', 'update'];
 
-/** These requests reveal nothing about messages, whichever group a retry topic belongs to. */
+/** These requests reveal nothing about messages, so the owner of a retry topic does not matter. */
 const WITHOUT_MESSAGES: ReadonlySet<string> = new Set([
   'HEART_BEAT',
   'QUERY_ASSIGNMENT',
@@ -220,7 +220,7 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   return { type: 'Group', name, actions: ofGroup, isForRetries: true };
 }
 
-/** Lets a tenant read the rates of a topic and of a group in it. Verdicts on a group use them. */
+/** Lets a tenant read the rates of a topic, or of a group in a topic. Group diagnoses need them. */
 function ofStatistic(name: string, { fields }: Command): Pick<Need, 'ofTenants'> {
   if (name !== 'VIEW_BROKER_STATS_DATA') return {};
   const [topic = '', ...groups] = (fields['statsKey'] ?? '').split('@', 3);
@@ -244,7 +244,7 @@ function inHeader({ request }: RequestRow, { fields }: Command, resource: string
   });
 }
 
-/** The light queues that a sent message names. For a lite topic, the header's parent topic counts. */
+/** The light queues that a sent message names. Lite topics are left out: their parent is checked. */
 function lightQueuesOf(name: string, { fields }: Command, context: NeedContext): string[] {
   if (context.hasLightQueues !== true || !name.startsWith('SEND_')) return [];
   // The short form of the header calls the properties `i`.
@@ -272,7 +272,7 @@ function pairOf({ topic, consumerGroup }: { topic: string; consumerGroup: string
   return { topics: [topic], groups: [consumerGroup] };
 }
 
-/** The topic whose rules apply to the messages in `topic`. A retry topic follows its owner. */
+/** The topic whose access rules apply to `topic`. For a retry topic, the owning group decides. */
 function ownedTopic(topic: string, groups: ReadonlySet<string>, context: NeedContext): string {
   if (!isRetryTopic(topic)) return topic;
   const { popsOldRetryTopics, retryOwners } = context;

@@ -50,7 +50,7 @@ export function parsePerson(field: string): NamedPerson {
   const parts = new URLSearchParams(field);
   const entries = [...parts].flatMap(([key, resources]) => {
     if (key === 'name' || key === 'tenant' || resources === '') return [];
-    // There are eight actions.
+    // Eight actions exist, so a longer list is cut.
     const actions = key.slice(0, 64).split(',', 8);
     return resources.split(' ').map((resource) => ({ resource, actions, decision: 'Allow' }));
   });
@@ -65,7 +65,7 @@ export function findTenantOfPerson(field = ''): string | undefined {
   return new URLSearchParams(field.slice(0, FIELD_LENGTH_MAX)).get('tenant') ?? undefined;
 }
 
-/** The first need that the person's rules do not allow. */
+/** The first need that the person's rules do not allow. All needs beyond `NEEDS_MAX` are unmet. */
 export function findUnmetNeed({ rules }: NamedPerson, needs: readonly Need[]): Need | undefined {
   return needs[NEEDS_MAX] ?? needs.find((need) => !allows(rules, need));
 }

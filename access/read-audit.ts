@@ -82,7 +82,6 @@ export function widenRange(ranges: ReadRanges, place: string, first: number, las
   ranges.set(key, [Math.min(low, first), Math.max(high, last)]);
 }
 
-/** Such as `queue 3: 10-41`. */
 export function showRanges(ranges: ReadRanges): string[] {
   return Array.from(ranges, ([place, [first, last]]) =>
     first === last ? `${place}: ${first}` : `${place}: ${first}-${last}`,

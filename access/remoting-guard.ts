@@ -57,7 +57,7 @@ type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row
 export type FindUser = (name: string) => StoredUser | undefined;
 
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
-/** The tenant of each request. Saved during the check, because the user may change before serving. */
+/** The tenant of each request, saved by the check. The user may change before the handler runs. */
 const administered = new WeakMap<Command, string>();
 
 /** For a request with `isForTenants`: the tenant to which its handler is restricted, if any. */
@@ -110,7 +110,7 @@ export class RemotingGuard {
     return signIn;
   }
 
-  /** Why the request is refused; undefined if it is allowed. If a promise, await it and call again. */
+  /** Why the request is refused; undefined if allowed. If it returns a promise, await it and retry. */
   check(command: Command, connection: Closable, findUser: FindUser): Decision {
     const { fields } = command;
     const signer = findUser(fields[ACCESS_KEY] ?? '');
@@ -190,8 +190,8 @@ export class RemotingGuard {
       needs,
       person: this.#findPerson(known, command),
       isChange,
-      // Always checked: a password that a stranger adds or reads would stay valid once access is
-      // enforced.
+      // Checked even with `accessLogOnly`: a password that a stranger adds or reads would stay valid
+      // once access is enforced.
       isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request.startsWith('COPY_'),
       subject: isChange ? subjectOf(command) : undefined,
     });

@@ -20,7 +20,7 @@ const DECISIONS = ['Allow', 'Deny'] as const;
 const POLICY_TYPES = ['Custom', 'Default'] as const;
 const RESOURCE_LENGTH_MAX = 300;
 const RANGES_MAX = 100;
-/** System topics that are not internal. The others hold or deliver messages of any topic. */
+/** System topics that a prefix rule may cover. The others hold or deliver messages of any topic. */
 const PUBLIC_TOPICS: ReadonlySet<string> = new Set([
   AUTO_CREATE_TOPIC,
   BENCHMARK_TOPIC,
@@ -36,9 +36,9 @@ export interface Need {
   readonly isUnnamed?: boolean;
   /** The request names a retry topic of this group. */
   readonly isForRetries?: boolean;
-  /** The request reads in the group of the tools, and changes nothing there. */
+  /** The request only reads, as a member of `TOOLS_GROUP`. */
   readonly isReadOfTool?: boolean;
-  /** For users of a tenant, these needs replace this one, because they have no right on the cluster. */
+  /** Users of a tenant have no right on the cluster, so for them these needs replace this need. */
   readonly ofTenants?: readonly Need[];
 }
 

@@ -16,7 +16,6 @@ export interface AccessSettings {
   readonly proxyProtocolSenders: string;
 }
 
-/** Returns a test of whether the PROXY header of a peer is trusted. */
 export function proxySendersOf(settings: AccessSettings): (peer: Address) => boolean {
   const listed = listOf(settings.proxyProtocolSenders);
   if (listed.length === 0) return () => !settings.authenticationEnabled;

@@ -15,9 +15,9 @@ const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
 /**
- * Requests that need no right on a topic that is or was granted. A client names all its topics in these
- * requests, or does not start if one of them fails. So a topic's owner could otherwise stop the whole
- * client by revoking the grant. These requests carry no message.
+ * Requests that need no right on a topic that is or was granted to the tenant. A client names all its
+ * topics in these requests, or does not start if one of them fails. If they needed a right, a topic's
+ * owner could stop the whole client by revoking the grant. These requests carry no message.
  */
 const FOR_WHOLE_CLIENT: ReadonlySet<string> = new Set([
   'HEART_BEAT',
@@ -61,7 +61,7 @@ export function indexOwners<Tenant extends Pick<TenantBounds, 'prefixes'>>(
   };
 }
 
-/** The prefixes of the tenant's names in rules. The rules for a group also cover its retry topics. */
+/** The name prefixes that the tenant's rules may use. A group's rules also cover its retry topics. */
 export function startsOfNames(
   { prefixes }: Pick<TenantBounds, 'prefixes'>,
   type: 'Topic' | 'Group',

@@ -1,4 +1,4 @@
-/** Fetches the keys of an issuer by OpenID Connect Discovery. Only the issuer chooses their address. */
+/** Fetches an issuer's keys by OpenID Connect Discovery. Only the issuer chooses the keys' URL. */
 import {
   Certificates,
   exchange,

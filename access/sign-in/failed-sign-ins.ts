@@ -41,7 +41,7 @@ export class FailedSignIns {
     return Math.max(0, endMs - freeUntilMs);
   }
 
-  /** Counts a failure. Returns a function that undoes this. */
+  /** Counts a failure. Returns a function that removes the failure again. */
   add(host: string, name: string): () => void {
     const { failureMs, debtMsMax = Number.POSITIVE_INFINITY } = this.#pace;
     const nowMs = this.#clock.monotonicMs();
@@ -63,7 +63,7 @@ export class FailedSignIns {
   }
 }
 
-/** One machine can choose any address of its IPv6 network, so the whole network is one source. */
+/** One machine can choose any address of its IPv6 /64 network, so that network is one source. */
 export function sourceOf(host: string): string {
   return findIp(host)?.toString('hex', 0, 8) ?? host;
 }

@@ -18,7 +18,7 @@ import {
 import { discoverKeys } from './discovery.ts';
 import { type IssuerSettings, type Keys, parseKeys } from './issuer-file.ts';
 
-/** The claims of a token that its issuer has signed for this audience. Times are by the wall clock. */
+/** The claims of a verified token. Times are by the wall clock. */
 export interface Claims {
   /** Includes the name of the issuer, like the `tokenSubject` of a user. */
   readonly subject: string;
@@ -44,7 +44,7 @@ export class Issuer {
   #keySet: ReturnType<typeof Jose.createLocalJWKSet> | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | undefined;
-  /** True if no token has come for a long time, so the keys are old. Tokens then wait for new keys. */
+  /** True if the keys are old, because no token has come for a long time. Tokens wait for new keys. */
   #isStale = false;
 
   /** `onChange` is called when earlier results of `verify` become invalid. */

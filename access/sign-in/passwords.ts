@@ -6,7 +6,10 @@ import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 
 const UNUSABLE = /^no-password:[\da-f]{48}$/;
-/** Sorts after every password, even an unreadable one, so it loses a merge of equal versions. */
+/**
+ * This prefix sorts after every password, even an unreadable one. So if two copies of a user have equal
+ * versions, the merge keeps the real password.
+ */
 const WITHHELD = '\uffffwithheld:';
 
 /** A placeholder for a password that a broker cannot read or store. Random, so nobody can guess it. */

@@ -18,9 +18,9 @@ import type { FailedSignIns } from './failed-sign-ins.ts';
 import { passwordsOf } from './passwords.ts';
 import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
 
-/** The first ten failures cause no wait. Waits come before the check, so a guesser cannot skip them. */
+/** Ten failures cause no wait. A wait comes before the check, so a guesser cannot skip it. */
 export const SERVER_PACE = { failureMs: 100, freeMs: 1000, debtMsMax: 10_000 };
-/** A new client of a proxy may wait twice, and both waits must fit into its 3 s timeout. */
+/** A proxy's client may wait at the proxy and the broker. Both must fit into its 3 s timeout. */
 const WAIT_MS_MAX = 1000;
 
 export interface Peer {
@@ -46,11 +46,11 @@ export interface Claim {
   readonly atMs?: number | undefined;
 }
 
-/** Why authentication failed. `reason` may reveal if a user exists, so it is sent only if `isTold`. */
+/** Why authentication failed. `reason` may reveal that a user exists; send it only if `isTold`. */
 export interface Stranger {
   readonly reason: string;
   readonly isTold?: boolean;
-  /** The proof was not checked, and may be right. */
+  /** The credentials were not checked, and may be right. */
   readonly isUnchecked?: boolean;
 }
 
@@ -71,7 +71,7 @@ const NO_TLS: Stranger = {
 
 export class SignIn {
   readonly peer: Peer;
-  /** The user of the last request, if it has signed in. This user's next request does not wait. */
+  /** The user of the last request, if its sign-in succeeded. That user's next request never waits. */
   userName: string | undefined;
   /** When the certificate or token of the last request expires; infinite for a password. */
   endMs = Number.POSITIVE_INFINITY;
@@ -81,12 +81,12 @@ export class SignIn {
   #isByToken = false;
   #token: CheckedToken | undefined;
   #tokenBytes: Buffer | undefined;
-  /** A finished wait, which allows one check. Until the check, the attempt counts as a failure. */
+  /** A finished wait, which allows one check. Until that check, the sign-in counts as failed. */
   #waited: { userName: string; waitMs: number; takeBack: () => void } | undefined;
   /** Until this time, requests that would have to wait are refused, so that they do not pile up. */
   #refusesUntilMs = 0;
   #isUnchecked = false;
-  /** False if the certificate was about to expire at connect time: the client then has no newer one. */
+  /** False if the certificate was about to expire when the client connected, so it has no newer one. */
   #mayRenew: boolean;
 
   constructor(parts: SignInParts, peer: Peer) {

@@ -18,7 +18,7 @@ export interface CheckedToken {
   readonly issuerName: string;
   /** The claims, or a text that says what is wrong with the token. */
   readonly outcome: Claims | string;
-  /** The outcome is valid only while the issuers and keys still have this generation. */
+  /** `outcome` is valid only while `Tokens` has this generation, which new issuers or keys change. */
   readonly generation: number;
   readonly checkedMs: number;
 }

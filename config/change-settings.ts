@@ -26,7 +26,6 @@ export interface SettingsPlace {
 export type SettingsOutcome =
   /** `unkept` is set if a restart will undo the changes, and gives the reason. */
   | (Updated & { readonly unkept?: string })
-  /** `refused` names the failure that the sender gets. */
   | {
       readonly refused: 'InternalError' | 'NoPermission' | 'InvalidParameter';
       readonly message: string;
@@ -71,7 +70,7 @@ export function changeSettings<T extends Options>(
   return unkept === undefined ? updated : { ...updated, unkept };
 }
 
-/** Saves the changes. Returns the reason if that is not possible; undefined if saved or no file. */
+/** Returns the reason if the file may not be written. Does nothing if there is no file. */
 function saveToFile({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, string>) {
   if (file === undefined) return undefined;
   try {

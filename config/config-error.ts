@@ -5,7 +5,6 @@
 export interface Problem {
   /** For example `broker.conf:12`, `environment GANTRY_BROKER_LISTEN_PORT` or `argument 3`. */
   readonly place: string;
-  /** What is wrong, and what would be right. */
   readonly message: string;
 }
 

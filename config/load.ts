@@ -34,7 +34,7 @@ export interface Sources {
   readonly assignments?: readonly string[];
   /** Whether the assignments are arguments of a RocketMQ script. If so, they are read like its files. */
   readonly isFromScript?: boolean | undefined;
-  /** Values from another role in the process. All sources but RocketMQ's variables override them. */
+  /** Values from another role in the process. Only RocketMQ's environment variables rank lower. */
   readonly inherited?: Readonly<Record<string, unknown>> | undefined;
   /** Whether a key is meant for another role in the process, which reads the same sources. */
   readonly isSkipped?: ((key: string) => boolean) | undefined;
@@ -93,7 +93,6 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
   };
 }
 
-/** Reads the settings in `given`, and adds the results to `values` and `problems`. */
 function readAll<T extends Options>(
   schema: Schema<T>,
   given: readonly Given[],
@@ -133,7 +132,6 @@ function readFile<T extends Options>(schema: Schema<T>, file: SettingsFile): Fil
   return readSettingsFile(file, (key) => isKnown(schema, key));
 }
 
-/** Checks that the options do not contradict each other. */
 function requireConsistent<T extends Options>(schema: Schema<T>, config: ConfigOf<T>): ConfigOf<T> {
   const wrong = [...(schema.check?.(config) ?? []), ...(schema.checkAtStart?.(config) ?? [])];
   if (wrong.length === 0) return config;
@@ -206,7 +204,7 @@ function fromAssignments<T extends Options>(
   });
 }
 
-/** Fills in the defaults. A default that depends on another option is resolved after it. */
+/** Fills in the defaults. If a default depends on another option, that option is resolved first. */
 function withDefaults<T extends Options>(
   { options }: Schema<T>,
   values: Map<string, unknown>,

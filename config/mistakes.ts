@@ -27,7 +27,7 @@ const GUARDED: readonly (readonly [RegExp, string])[] = [
   [/^(?:diskSpaceCleanForciblyRatio|timerWheelEnable|enableLmq)$/, LOSS],
 ];
 
-/** For these options, a value up to the default may be ignored: the default keeps more data. */
+/** A wrong value up to the default is ignored for these options, as the default keeps more data. */
 const KEEPING = new Set(['fileReservedTime', 'diskSpaceCleanForciblyRatio']);
 
 /** Matches a text that begins like a number and is not an IP address. */
@@ -79,7 +79,7 @@ function riskOf({ options, elsewhere }: Keys, key: string): string | undefined {
   return GUARDED.find(([form]) => form.test(key))?.[1] ?? (isRefused ? LOSS : undefined);
 }
 
-/** Whether the server behaves as the line intends, although it ignores the line. */
+/** Whether ignoring the line is harmless, because the server behaves as the line intends anyway. */
 function holdsAnyway(schema: Keys, key: string, value: string, isMisspelt: boolean): boolean {
   const option = ownMember(schema.options, key);
   if (option === undefined) return readSetting(schema, key, value).kind === 'as it is';
@@ -96,7 +96,7 @@ function isMetByDefault(key: string, option: Option<unknown>, value: string): bo
   return option.print(fallback).toLowerCase() === value.toLowerCase();
 }
 
-/** Finds a guarded key hidden after a prefix, `export` or a lost line end, or in a nested object. */
+/** Finds a `GUARDED` key after a prefix, `export` or a missing line break, or in a nested object. */
 function findHiddenRisk(schema: Keys, key: string, value: string): string | undefined {
   const plain = (text: string): string => text.replace(/[._-]/g, '').toLowerCase();
   const line = plain(`${key} ${value} `).replace(/\W+/g, ' ');

@@ -59,7 +59,7 @@ export interface Option<T> {
 
 export type Options = Readonly<Record<string, Option<unknown>>>;
 
-/** The values of a table. `live` options change in place: keep the object, not a value. */
+/** The values of a table of options. `live` options change in place, so do not copy their values. */
 export type ConfigOf<T extends Options> = {
   readonly [Name in keyof T]: T[Name] extends Option<infer Value> ? Value : never;
 };
@@ -82,17 +82,14 @@ interface Bounded {
   readonly java?: 'long';
 }
 
-/** A whole number from `min` to `max`. */
 export function integer(row: Row<number> & Bounded): Option<number> {
   return numeric({ ...row, type: 'integer' }, /^[+-]?\d+$/, String);
 }
 
-/** A port to listen on. */
 export function port(row: Row<number> & { readonly min?: number }): Option<number> {
   return integer({ min: 0, ...row, max: 65_535, outside: 'refused' });
 }
 
-/** A number with or without a fraction. */
 export function number(row: Row<number> & Bounded): Option<number> {
   return numeric({ ...row, type: 'number' }, /^[+-]?\d+(?:\.\d+)?$/, String);
 }

@@ -13,7 +13,6 @@ export interface Entry {
 
 export interface Parsed {
   readonly entries: readonly Entry[];
-  /** Syntax errors, by line. */
   readonly malformed: readonly { readonly line: number; readonly message: string }[];
 }
 

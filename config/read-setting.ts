@@ -11,7 +11,7 @@ import { HIDDEN, shownValue, withoutPasswords } from './shown-values.ts';
 export type SettingReading =
   /** `remark` says why the value differs from the written one. */
   | { readonly kind: 'value'; readonly value: unknown; readonly remark?: string | undefined }
-  /** A RocketMQ key without effect in Gantry. `remark` says why, unless Gantry lacks the feature. */
+  /** A RocketMQ key without effect. `remark` says why; it is absent for `elsewhere.ignored` keys. */
   | { readonly kind: 'no effect'; readonly remark?: string }
   /** The key is set to RocketMQ's default, which is how Gantry behaves anyway. */
   | { readonly kind: 'as it is' }
@@ -54,13 +54,13 @@ function describeUnknown(
   raw: string,
   mayBeNote: boolean,
 ): string {
-  // For a risky key, suggest only real options. A key without effect would be accepted, but not help.
+  // For a risky key, suggest only real options. A key without effect would be accepted but not help.
   const nearest =
     riskOfWords(key, raw) === undefined
       ? findMeantKey(schema, key)
       : findNearest(key, Object.keys(schema.options));
   const hint = nearest === undefined ? '' : `: did you mean "${nearest}"?`;
-  // Do not show the key if it may be a password: one followed by `=` padding, a comment or prose.
+  // Hide a key that may be a password, because `=` padding, a comment or prose follows it.
   const isSetting =
     nearest !== undefined || !(mayBeNote || /^=*$|^[;(]|^[^{[]\S*\s/.test(bareValue(raw)));
   // Also hide a key with odd characters: after a wrong separator, the value is a part of the key.
@@ -80,7 +80,6 @@ export function isKnown(
   );
 }
 
-/** The known key that is most like `key`. */
 export function findMeantKey(
   { options, elsewhere }: Pick<Schema<Options>, 'options' | 'elsewhere'>,
   key: string,

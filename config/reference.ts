@@ -3,7 +3,6 @@
 import { isDerived, type Option, type Options } from './options.ts';
 import { environmentName, type Missing, type Schema } from './schema.ts';
 
-/** The reference page of a role's options in `docs/reference/`. */
 export function toMarkdown({ role, options, elsewhere }: Schema<Options>): string {
   const rows = Object.entries(options)
     .toSorted(([left], [right]) => (left < right ? -1 : 1))

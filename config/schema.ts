@@ -31,7 +31,7 @@ export interface Schema<T extends Options> {
   readonly options: T;
   /** If a key is also in `options`, the option applies. `ignored` is checked last. */
   readonly elsewhere: Elsewhere;
-  /** RocketMQ's environment variables and their options. They apply if nothing else sets the option. */
+  /** RocketMQ's environment variables, each with its option. They apply if nothing else sets it. */
   readonly variables?: Readonly<Record<string, string>>;
   /** Checks that involve several options; returns one sentence for each problem. */
   readonly check?: (config: ConfigOf<T>) => readonly string[];

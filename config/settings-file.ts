@@ -13,7 +13,6 @@ export interface SettingsFile {
   readonly text: string | Uint8Array;
 }
 
-/** A setting and its place in the file. */
 export interface Setting {
   readonly key: string;
   readonly raw: string;
@@ -33,7 +32,7 @@ const ASSIGNMENT = /^\s*[^\s:=]+\s*=/;
 const UNCERTAIN =
   'a letter that is no UTF-8 could be several: save the file as UTF-8, or write the letter as \\uXXXX';
 
-/** Settings between `<!--` and `-->` still apply. `isKey` tells them from other words in a comment. */
+/** Settings between `<!--` and `-->` still apply. `isKey` tells settings from comment text. */
 export function readSettingsFile(
   { name, text }: SettingsFile,
   isKey: (name: string) => boolean,

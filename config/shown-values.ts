@@ -50,11 +50,11 @@ const FLAG = /^(?:true|false|)$/i;
 const NUMBER = /^[+-]?\d{1,19}(?:\.\d+)?$/;
 /** Keys whose values are hidden even if they are numbers, because a password may be all digits. */
 const SECRET_KEY = /passw|passphrase|pwd|secret|token|credential|(?:key|user|header|config)$/i;
-/** Finds a secret inside a value: another setting after a lost line end, or the query of a URL. */
+/** Finds a secret inside a value: another setting after a missing line break, or a URL's query. */
 const INNER_SECRET =
   /(?:password|secret(?:Key)?|token|credentials|AuthenticationUser|ProxyConfig|ExporterHeader)[\\"'\s]{0,8}(?:=|:(?!\d{1,5}\b))/i;
 
-/** `option` is the row of the key, if the caller has one. Its type says whether it is harmless. */
+/** `option` is the key's declaration, if the caller has it. All types but `secret` are harmless. */
 export function shownValue(key: string, value: string, option?: Option<unknown>): string {
   const isPlain = FLAG.test(value) || (NUMBER.test(value) && !SECRET_KEY.test(key));
   const isHarmless = option === undefined ? HARMLESS.has(key) : option.type !== 'secret';

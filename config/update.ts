@@ -10,7 +10,6 @@ import type { Schema } from './schema.ts';
 import { shownProblem, shownValue } from './shown-values.ts';
 
 export interface Updated {
-  /** The options whose values have changed. */
   readonly changed: readonly string[];
   readonly notes: readonly Note[];
 }
@@ -69,7 +68,7 @@ function whyFixed<T extends Options>(
   return `${key} is read at start only: it stays "${shown}" until a restart`;
 }
 
-/** Whether the value equals the current value as it is shown. That does not count as a change. */
+/** Whether `value` equals the current value, or its masked form. Neither counts as a change. */
 function isCurrent(
   key: string,
   option: Option<unknown>,

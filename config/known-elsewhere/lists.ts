@@ -1,7 +1,6 @@
 /** Helpers that keep the tables of this folder short. */
 import type { Missing } from '../schema.ts';
 
-/** Splits a list of keys at blanks and line ends. */
 export function keyList(keys: string): readonly string[] {
   return keys.trim().split(/\s+/);
 }

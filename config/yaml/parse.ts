@@ -33,7 +33,7 @@ const KINDS: Partial<Record<ErrorCode, string>> = {
 };
 
 interface ParsedYaml {
-  /** Use only documents without `errors`. Show an error's code: its message may quote a password. */
+  /** Use only documents without `errors`. Show only an error's code: the text may quote a password. */
   readonly documents: readonly Document.Parsed[];
   readonly lines: LineCounter;
 }
@@ -138,7 +138,7 @@ class Walk {
   }
 }
 
-/** Refuses a list or block as a key. The library's text for it doubles with each nested key. */
+/** Refuses a list or map as a key, because the library's text for it doubles with each nesting. */
 function requirePlainKey(key: unknown): unknown {
   if (!isCollection(key)) return key;
   throw errorAt(key, 'NON_STRING_KEY', 'a key is a list or a block: put a text with { in quotes');

@@ -13,7 +13,6 @@ export interface ListedObject {
 export interface Bucket {
   /** Lists the objects whose keys begin with `prefix`, in pages, so that each step is short. */
   list(prefix: string): AsyncIterable<readonly ListedObject[]>;
-  /** Reads an object. Resolves with undefined if the object does not exist. */
   find(key: string): Promise<Buffer | undefined>;
   /**
    * Like `find`, for a range that begins inside the object. The result is shorter if the object ends

@@ -1,4 +1,4 @@
-/** Checks the settings that say where a bucket's keys come from. There is no default and no fallback. */
+/** Checks the settings that say where a bucket's access keys come from. There is no default. */
 import { BucketError } from './bucket.ts';
 
 /** Settings that do not apply are empty or left out. */

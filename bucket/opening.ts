@@ -17,7 +17,7 @@ export interface BucketSettings extends KeySettings {
   readonly isVirtualHost: boolean;
   /** A PEM file of trusted certificate authorities. If empty, Node's own list is used. */
   readonly trustCertPath: string;
-  /** Whether to report refused keys within seconds. For callers that retry requests themselves. */
+  /** Whether refused access keys fail a request within seconds. For callers that retry themselves. */
   readonly failsFast?: boolean;
 }
 

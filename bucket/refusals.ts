@@ -10,7 +10,7 @@ type Reaction = 'give up' | 'wait' | 'slow down' | 'renew keys' | 'use virtual h
 /** An answer that is neither a success nor a missing object. */
 export class Refusal extends Error {
   readonly reaction: Reaction;
-  /** Whether there are no valid keys at the moment. Their source may have valid keys later. */
+  /** Whether the access keys are invalid or missing now. Their source may have valid keys later. */
   readonly lacksKeys: boolean;
 
   constructor(message: string, reaction: Reaction, lacksKeys = false) {

@@ -25,7 +25,7 @@ const PAGE_OBJECTS = 1000;
 const RETRY_PAUSES_MS = [200, 1000, 3000];
 /** Pauses after throttling. They are long, because one failed request wastes a whole upload. */
 const THROTTLED_PAUSES_MS = [200, 500, 1000, 2000, 4000, 8000];
-/** Pauses while keys are refused. The kubelet may need a minute to deliver new keys during a restore. */
+/** Pauses while access keys are refused. The kubelet may need a minute to deliver new keys. */
 const KEY_PAUSES_MS = [...RETRY_PAUSES_MS, 10_000, 20_000, 30_000, 60_000];
 /** Idle timeout of each attempt to read a range. It starts short, because a consumer is waiting. */
 const PART_SILENT_MS = [2000, 4000, 8000, 16_000];
@@ -36,11 +36,10 @@ const NO_BODY = Buffer.alloc(0);
 type PageParameter = 'continuation-token' | 'marker';
 
 export interface Account {
-  /** The URL of the bucket. */
   readonly url: string;
   /** The URL with the bucket in the host name, for servers that refuse the bucket in the path. */
   readonly virtualUrl: string;
-  /** The prefix of all keys. It is empty or ends with a slash. */
+  /** The prefix of all object keys. It is empty or ends with a slash. */
   readonly folder: string;
   readonly region: string;
   readonly source: KeySource;
@@ -54,7 +53,7 @@ export class S3Bucket implements Bucket {
   readonly #http: HttpClient;
   #url: string;
   #pageParameter: PageParameter = 'continuation-token';
-  /** Whether any request has succeeded. Until then, refused keys mean wrong settings: no retries. */
+  /** Until a request has succeeded, refused access keys mean wrong settings, and are not retried. */
   #hasSucceeded = false;
 
   constructor(parts: KeyParts, account: Account) {
@@ -129,7 +128,7 @@ export class S3Bucket implements Bucket {
     return undefined;
   }
 
-  /** The library gets no keys, as it does not support session tokens. We sign its requests instead. */
+  /** s3mini gets no access keys, as it does not support session tokens. We sign its requests. */
   #lister(): S3mini {
     return new S3mini({
       accessKeyId: '',
@@ -179,7 +178,7 @@ export class S3Bucket implements Bucket {
     return new Response(answer.body);
   }
 
-  /** If the keys are refused and their source has new keys, the request is tried once with the new keys. */
+  /** If the access keys are refused and their source has new ones, tries once more with those. */
   async #sendSigned(request: HttpRequest): Promise<HttpAnswer> {
     const { clock } = this.#parts.runtime;
     const send = async (keys: Keys): Promise<HttpAnswer> =>
@@ -201,7 +200,7 @@ export class S3Bucket implements Bucket {
   }
 }
 
-/** How to ask for the next page. Throws if there is no way, as the library would just stop there. */
+/** The parameter for the next page, if any. Throws if none works, as s3mini would silently stop. */
 function findPageParameter(url: URL, answer: HttpAnswer): PageParameter | undefined {
   if (textOf(answer, 'IsTruncated') !== 'true') return undefined;
   if (textOf(answer, 'NextContinuationToken') !== '') return 'continuation-token';
@@ -225,7 +224,7 @@ function pausesAfter({ reaction }: Refusal): readonly number[] {
 function asRefusal(error: unknown): Refusal {
   if (error instanceof Refusal) return error;
   if (error instanceof NetworkError) return new Refusal(error.message, 'wait');
-  // A file with a key or a token cannot be read.
+  // The file with an access key or a token cannot be read.
   if (error instanceof BucketError) return new Refusal(error.message, 'give up', true);
   // The library throws plain errors for answers that it cannot parse.
   return new Refusal('the answer is not one of S3; check the endpoint', 'give up');

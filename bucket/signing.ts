@@ -12,7 +12,7 @@ export interface Keys {
   readonly expiresMs?: number;
 }
 
-/** The length is not signed, as a proxy may change it. The type must be signed for Ceph. */
+/** Content-Length is not signed, as a proxy may change it. Ceph needs Content-Type to be signed. */
 const UNSIGNED_HEADERS = new Set(['content-length']);
 
 export async function signRequest(

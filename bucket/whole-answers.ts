@@ -31,7 +31,7 @@ export function requireRange(answer: HttpAnswer, position: number, bytes: number
   throw new Refusal('the answer has another range; check the proxies before the storage', 'wait');
 }
 
-/** Requires a complete list. The library would take a non-list as empty, and a cut page as last. */
+/** s3mini would take any other answer as an empty list, and a truncated page as the last page. */
 export function requireWholeList({ body }: HttpAnswer): void {
   if (!body.includes('ListBucketResult')) throw new Error('no list');
   if (body.indexOf('ListBucketResult') < body.lastIndexOf('ListBucketResult')) return;

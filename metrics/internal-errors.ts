@@ -3,7 +3,6 @@ import type { Runtime } from '../runtime/mod.ts';
 import type { Meter } from './meter.ts';
 import { counter } from './rows.ts';
 
-/** For a server's table of metrics. */
 export const internalErrorMetrics = {
   gantry_internal_errors_total: counter(
     'Unexpected exceptions that failed a request or postponed a message, while the server went on.',

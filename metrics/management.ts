@@ -33,7 +33,6 @@ export interface ManagementOptions {
 }
 
 export interface Management {
-  /** The address with the actual port. */
   readonly address: Address;
   readonly exporterAddress?: Address;
   close(): Promise<void>;
@@ -227,7 +226,7 @@ function write(output: Writable, bytes: Buffer): Promise<void> {
   });
 }
 
-/** The fastest level already makes a page twenty times smaller. */
+/** Uses the fastest gzip level, which already makes a page twenty times smaller. */
 function compressing(response: ServerResponse): Writable {
   const gzip = process.getBuiltinModule('node:zlib').createGzip({ level: 1, chunkSize: 65_536 });
   response.once('close', () => gzip.destroy());

@@ -11,7 +11,6 @@ import { CounterSeries, GaugeSeries, HistogramSeries } from './series.ts';
 
 export type Labels<Label extends string> = { readonly [Name in Label]: string };
 
-/** A value that is read at each scrape. */
 export interface Observed<Label extends string> {
   readonly labels: Labels<Label>;
   readonly value: number;
@@ -38,7 +37,7 @@ interface SeriesOf {
   histogram: HistogramSeries;
 }
 
-/** One handle per row, under the row's name. */
+/** One `Instrument` for each row, under the row's name. */
 export type Meter<T extends Rows> = {
   readonly [Name in keyof T]: T[Name] extends Row<infer K, infer Label>
     ? Instrument<Label, SeriesOf[K]>
@@ -119,12 +118,11 @@ export class Instrument<Label extends string, Series extends SeriesOf[Kind]> {
     for (const known of this.#lookups) known.clear();
   }
 
-  /** Reads the values at each scrape. For values that another object already keeps. */
+  /** Calls `collect` at each scrape. Use it for values that another object already keeps. */
   observe(collect: Collector<Label>): void {
     this.#observe = collect;
   }
 
-  /** All series, for the scrape. */
   *read(): Generator<{ readonly labels: Labels<Label>; readonly series: Series }> {
     yield* this.#series.values();
     if (this.#overflow !== undefined) {

@@ -5,7 +5,7 @@
 const INITIAL_BYTES = 16 * 1024;
 const ASCII_END = 0x80;
 const [NEWLINE, QUOTE, ZERO, BACKSLASH] = [0x0a, 0x22, 0x30, 0x5c];
-/** UTF-8 has at most three bytes for a code unit, and an escape has two. */
+/** A UTF-16 unit takes at most three bytes in UTF-8, or two bytes as an escape. */
 const BYTES_PER_UNIT_MAX = 3;
 
 const WORD_BYTES = 8;
@@ -90,7 +90,6 @@ export class PageBuffer {
     buffer[this.length++] = NEWLINE;
   }
 
-  /** Appends a copy of bytes that are already in the buffer. */
   repeat(start: number, end: number): void {
     this.#reserve(end - start);
     this.#buffer.copyWithin(this.length, start, end);

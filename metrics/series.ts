@@ -34,7 +34,6 @@ export class HistogramSeries {
     this.counts = new Float64Array(bounds.length + 1);
   }
 
-  /** Number of observations. */
   get count(): number {
     let total = 0;
     for (const count of this.counts) total += count;
@@ -50,7 +49,6 @@ export class HistogramSeries {
     this.observeMany(value, 1);
   }
 
-  /** Observes `value` `times` times in one call, for a batch of equal values. */
   observeMany(value: number, times: number): void {
     const { bounds, counts } = this;
     let place = 0;

@@ -5,7 +5,7 @@ import { escaped, FixedText, type PageBuffer } from './page-buffer.ts';
 import type { Family, MetricsRegistry } from './registry.ts';
 import type { HistogramSeries } from './series.ts';
 
-/** A cached label from a metric's first line. Most lines repeat its name, and many its value. */
+/** A label from a metric's first line. Most later lines repeat its name, and many its value. */
 interface FirstLabel {
   readonly name: string;
   readonly value: string;
@@ -36,7 +36,6 @@ export function* writeMetrics(
   }
 }
 
-/** Prepares the pieces that the lines of one metric have in common. */
 class FamilyLines {
   readonly #page: PageBuffer;
   readonly #name: FixedText;

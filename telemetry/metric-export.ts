@@ -67,7 +67,7 @@ export class MetricExport {
     this.#timer = this.#runtime.clock.every(this.#intervalMs, () => void this.#run());
   }
 
-  /** No metric is read after this call has resolved. */
+  /** Exports once more. No metric is read after the promise has resolved. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
     const last = Promise.resolve(this.#running).then(() => this.#run());

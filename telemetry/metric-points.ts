@@ -18,7 +18,7 @@ const BASELINES_MAX = 100_002;
 const TEMPORALITY = { delta: 1, cumulative: 2 };
 const FLAG_LABELS: ReadonlySet<string> = new Set(['is_system', 'is_retry', 'is_long_polling']);
 
-/** RocketMQ's names for which the usual rule of `nameOf` does not hold. */
+/** RocketMQ's metrics whose OTLP name and unit do not follow the rule in `nameOf`. */
 const IRREGULAR: Readonly<Record<string, readonly [name: string, unit: string]>> = {
   rocketmq_finish_message_latency_milliseconds: ['rocketmq_finish_message_latency', 'ms'],
   rocketmq_storage_flush_behind_bytes: ['rocketmq_storage_flush_behind_bytes', 'bytes'],

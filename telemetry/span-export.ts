@@ -81,7 +81,7 @@ export class SpanExport {
   readonly #queue: Buffer[] = [];
   #queueBytes = 0;
   #spansOfSecond = 0;
-  /** Ends the current second. It runs only if there was a span. */
+  /** The timer that resets `#spansOfSecond` and sends the queue. It runs only after a span. */
   #second: Timer | undefined;
   #sending: Promise<void> | undefined;
   #isStopped = false;
@@ -143,7 +143,6 @@ export class SpanExport {
     return keys?.map((key) => Buffer.from(cut(key)).toString());
   }
 
-  /** Queues a span that was admitted before. */
   add(span: Span): void {
     if (this.#isStopped || this.#queueBytes >= QUEUE_BYTES_MAX) {
       this.#counts.queueFull.add(1);

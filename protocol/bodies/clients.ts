@@ -97,7 +97,6 @@ export type ConsumerIdList = BodyOf<typeof consumerIdList>;
 export const connection = body({
   clientAddr: text,
   clientId: text,
-  /** One of the values of `LanguageName`. */
   language: text,
   version: whole,
 });

@@ -16,7 +16,6 @@ export interface Field<T> {
   /** The text that follows "expected" in error messages. */
   readonly expected: string;
   readonly required: boolean;
-  /** The key on the wire if it differs from the name. */
   readonly key?: string;
   /** Set if the value is the name of a topic or group. Access to that resource is checked. */
   readonly resource?: 'topic' | 'group';

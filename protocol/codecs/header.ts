@@ -25,7 +25,6 @@ export type HeaderOf<F> = {
 
 export interface HeaderRow {
   readonly name: string;
-  /** The field's name on the wire. */
   readonly key: string;
   readonly field: Field<unknown>;
 }

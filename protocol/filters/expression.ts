@@ -29,7 +29,6 @@ interface Part {
   readonly evaluate: Evaluate;
   readonly name?: string;
   readonly constant?: Exclude<Value, typeof FAILED>;
-  /** Whether the part is a condition, that is, evaluates to true, false or unknown. */
   readonly isCondition: boolean;
 }
 

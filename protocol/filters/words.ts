@@ -7,7 +7,6 @@ export interface Word {
   readonly kind: 'name' | 'keyword' | 'integer' | 'decimal' | 'text' | 'symbol' | 'end';
   /** Keywords are converted to upper case, and string literals have no quotes. */
   readonly text: string;
-  /** Position in the expression, for error messages. */
   readonly at: number;
 }
 

@@ -3,7 +3,6 @@ import { hasBytesAt } from '../bytes/copy-compare.ts';
 import { Failure } from '../failures/failures.ts';
 
 export interface Host {
-  /** 4 bytes of IPv4 or 16 of IPv6. */
   readonly address: Buffer;
   readonly port: number;
 }

@@ -21,7 +21,6 @@ export interface PopHandle {
   readonly retry: RetryFlag;
   readonly brokerName: string;
   readonly queueId: number;
-  /** The queue offset of the message. */
   readonly offset: number;
 }
 

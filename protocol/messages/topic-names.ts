@@ -2,7 +2,6 @@
 import { Failure } from '../failures/failures.ts';
 
 const TOPIC_LENGTH_MAX = 127;
-/** Maximum length of the name of a retry or dead-letter topic. */
 const DERIVED_TOPIC_LENGTH_MAX = 255;
 const GROUP_LENGTH_MAX = 255;
 
@@ -66,7 +65,6 @@ const closedTopics: ReadonlySet<string> = new Set([
 
 /** The consumer group that tools use to read queues. */
 export const TOOLS_GROUP = 'TOOLS_CONSUMER';
-/** Groups that exist on every broker. */
 export const systemGroups: readonly string[] = [
   TOOLS_GROUP,
   'FILTERSRV_CONSUMER',

@@ -46,7 +46,6 @@ class Item {
 export class PropertyList implements PropertyLookup {
   #memory: Buffer = NOTHING;
   #view: DataView = NO_VIEW;
-  /** The cached result of `bytes()`. */
   #encoded: Buffer = NOTHING;
   #unescaped: Buffer = NOTHING;
   readonly #items: Item[] = [];

@@ -1,7 +1,4 @@
-/**
- * The properties of a message that the store needs. A span is empty if the message does not have
- * the property.
- */
+/** The message properties that the store needs. A missing property has an empty span. */
 export class ScannedProperties {
   tagsStart = 0;
   tagsEnd = 0;

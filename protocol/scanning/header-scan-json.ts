@@ -188,7 +188,6 @@ function int32(b: Buffer, p: number): number {
   );
 }
 
-/** Parses the value of a header member at `p`, and returns the position after the value. */
 // oxlint-disable-next-line eslint/max-params -- positions are passed on, not kept
 function memberEnd(scan: JsonHeader, b: Buffer, member: number, p: number, end: number): number {
   if (member === EXT_FIELDS) return b[p] === OPEN ? fieldsEnd(scan, b, p, end) : UNSUPPORTED;

@@ -18,7 +18,6 @@ export class ScannedFields {
   readonly keyEnds: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
   readonly valueStarts: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
   readonly valueEnds: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
-  /** 1 if the value has JSON escapes. */
   readonly escaped: Uint8Array = new Uint8Array(SCANNED_FIELDS_MAX);
 
   /**

@@ -62,7 +62,6 @@ export class SignatureJobs {
     this.#sinceWakeUp++;
   }
 
-  /** Makes the added jobs visible to the verifier. */
   publish(): void {
     Atomics.store(this.#words, ADDED, this.#added);
     if (this.#sinceWakeUp < JOBS_PER_WAKE_UP) return;

@@ -79,7 +79,6 @@ export abstract class Channel extends Outbox implements PausedInput {
   readonly #cost = new Cost();
   /** The kind (see `kindOf`) of the request that has just arrived in a busy turn. */
   #nextKind = NO_KIND;
-  /** The kind and duration of the last request that was timed. */
   #lastKind = NO_KIND;
   #lastMs = 0;
   #isResumingCostly = false;
@@ -434,7 +433,6 @@ export abstract class Channel extends Outbox implements PausedInput {
     return false;
   }
 
-  /** Records the time that this connection has used, and returns the current time. */
   #endShare(): number {
     const nowMs = this.#clock.monotonicMs();
     this.#cost.note((nowMs - this.#shareStartMs) / this.#shareFrames);

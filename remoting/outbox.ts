@@ -110,7 +110,6 @@ export abstract class Outbox implements Flushable {
     this.#reusable = NOTHING;
   }
 
-  /** Schedules `flush` for the end of this turn. */
   protected mark(): void {
     if (this.#marked) return;
     this.#marked = true;

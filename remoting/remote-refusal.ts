@@ -16,6 +16,7 @@ export class RemoteRefusal extends Error {
     this.answer = answer;
   }
 
+  /** What the code means; undefined for an unknown code. */
   get failure(): FailureName | undefined {
     return findFailure(this.code);
   }

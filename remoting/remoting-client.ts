@@ -61,7 +61,6 @@ export interface CallOptions {
 export interface TypedRequest<Q> extends CallOptions, Pick<Outgoing, 'isUrgent'> {
   readonly header: Q;
   readonly body?: Buffer;
-  /** Additional fields that the header type does not have. */
   readonly fields?: Readonly<Record<string, string>> | undefined;
   readonly remark?: string | undefined;
   /** Codes that are accepted besides success. Any other code rejects with a `RemoteRefusal`. */

@@ -41,7 +41,6 @@ export interface Handshake {
   readonly limits?: TlsLimits;
   /** Whether ALPN offers `h2`, which gRPC needs, and `http/1.1`. If false, ALPN is not used. */
   readonly offersHttp2: boolean;
-  /** Returns the receiver of the secure connection's events. */
   readonly onSecure: (connection: Connection, peer: TlsPeer) => ConnectionEvents;
   /** Called at most once, and not after `onSecure`. */
   readonly onFailed: (reason: string) => void;

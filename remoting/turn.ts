@@ -42,7 +42,6 @@ export interface TurnHooks {
   readonly afterTurn?: (() => void) | undefined;
   /** While this returns true, every turn counts as long, and input that is in line keeps waiting. */
   readonly mustBeShort?: (() => boolean) | undefined;
-  /** Larger requests are held back while this returns true. */
   readonly hasBacklog?: (() => boolean) | undefined;
 }
 

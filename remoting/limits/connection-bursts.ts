@@ -16,7 +16,6 @@ export class ConnectionBursts {
   readonly #unread: Pausable[] = [];
   /** Whether this turn has accepted a connection. */
   #hasGrown = false;
-  /** When the burst began; undefined between bursts. */
   #startMs: number | undefined;
 
   constructor(clock: Turns) {

@@ -32,14 +32,12 @@ export interface Holder {
   trim(): void;
   /** Allocates the memory that the holder has asked for, and resumes reading. */
   grant(): void;
-  /** Ends the connection and frees its buffers. */
   evict(bytesMax: number): void;
 }
 
 interface Account {
   bytes: number;
   isBusy: boolean;
-  /** When the holder's client last made progress. */
   progressMs: number;
 }
 

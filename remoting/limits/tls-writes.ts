@@ -16,7 +16,6 @@ const SHARE = 1 / 32;
 export class SliceAllowance {
   #freeBytes = ALLOWANCE_BYTES;
 
-  /** Returns the new size of a connection's slices. */
   grow(sliceBytes: number, wantedBytes: number): number {
     const bytes = Math.min(Math.max(wantedBytes, 2 * sliceBytes), this.#freeBytes * SHARE);
     // Node may keep the former buffer too, so small steps are not worth it.

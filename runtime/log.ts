@@ -9,5 +9,6 @@ export interface Log {
   warn(sentence: string, facts?: Facts): void;
   /** Pass the cause as the fact `error`, so that its stack is logged. */
   error(sentence: string, facts?: Facts): void;
+  /** Returns a log that adds `facts` to every line. */
   with(facts: Facts): Log;
 }

@@ -45,7 +45,6 @@ export class StreamConnection implements Connection {
     stream.on('close', () => this.#onClose());
   }
 
-  /** Sets the callbacks and begins to read, unless the connection is paused. */
   start(events: ConnectionEvents): void {
     this.#events = events;
     if (!this.#isPaused) startReading(this.#stream);

@@ -71,7 +71,6 @@ export class TimeAccount {
   owedMs = 0;
   turnMs = 0;
   floodsFromMs = Infinity;
-  /** Total time used, for metrics. */
   usedMs = 0;
 
   constructor(shares: FairShares, log: SharedLog | undefined) {

@@ -20,7 +20,6 @@ interface Job {
   readonly numbers: Float64Array;
   /** The bytes of all writes; undefined for loads. */
   readonly data: Uint8Array | undefined;
-  /** The job's progress, in shared memory. */
   readonly progress: Int32Array;
 }
 

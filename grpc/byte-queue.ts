@@ -1,6 +1,4 @@
-/**
- * A queue of bytes in one buffer. The buffer grows as needed, and its size counts against a budget.
- */
+/** A queue of bytes in one buffer, which grows as needed and counts against a budget. */
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 

@@ -1,6 +1,4 @@
-/**
- * The gRPC interface that a service implements: methods and their calls. Messages are plain bytes.
- */
+/** The gRPC interface that a service implements: methods and calls. Messages are plain bytes. */
 import { type Address, type TimeAccount, type TlsPeer } from '../runtime/mod.ts';
 
 export const GRPC_STATUS = {

@@ -1,7 +1,4 @@
-/**
- * Interprets the last header block of a connection as a gRPC call or a plain HTTP request, or finds
- * a reason to refuse it.
- */
+/** Interprets a decoded header block as a gRPC call or a plain HTTP request, or refuses it. */
 import { GRPC_STATUS } from './call.ts';
 import { HEADER_LIST_BYTES_MAX } from './frames.ts';
 import { HeaderDecoder } from './header-decoder.ts';

@@ -1,7 +1,4 @@
-/**
- * The header blocks of responses. They do not use HPACK's dynamic table, so the same bytes suit
- * every connection.
- */
+/** The header blocks of responses. They use no dynamic HPACK table, so they suit every connection. */
 
 /** Clients accept 8 KiB of trailers by default, and an encoded character takes up to 9 bytes. */
 const MESSAGE_CHARACTERS_MAX = 800;

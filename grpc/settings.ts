@@ -1,6 +1,4 @@
-/**
- * SETTINGS frames: encodes the server's own, and reads the values that it needs from a client's.
- */
+/** SETTINGS frames: encodes the server's frame, and reads the needed values from a peer's frame. */
 import type { Frame } from './frame-reader.ts';
 import {
   ConnectionError,

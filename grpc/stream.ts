@@ -105,7 +105,6 @@ export class Stream implements Call {
     this.onCancel?.();
   }
 
-  /** Resets the stream, because the server lacks the memory for its responses. */
   evict(): void {
     this.#owner.evict(this);
   }

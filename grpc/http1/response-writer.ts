@@ -25,7 +25,6 @@ export interface ResponseHead {
   readonly status: number;
   readonly headers: ResponseHeaders;
   readonly framing: Framing;
-  /** The value of the header Connection, if one is needed. */
   readonly connection: 'close' | 'keep-alive' | undefined;
 }
 

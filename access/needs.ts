@@ -220,7 +220,7 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   return { type: 'Group', name, actions: ofGroup, isForRetries: true };
 }
 
-/** Lets a tenant read the rates of a topic, or of a group in a topic. Group diagnoses need them. */
+/** Lets a tenant read the rates of a topic, or of a group in a topic, to see why a group lags. */
 function ofStatistic(name: string, { fields }: Command): Pick<Need, 'ofTenants'> {
   if (name !== 'VIEW_BROKER_STATS_DATA') return {};
   const [topic = '', ...groups] = (fields['statsKey'] ?? '').split('@', 3);

@@ -10,7 +10,6 @@ import { findIp } from '../../protocol/mod.ts';
 import type { Clock, Random } from '../../runtime/mod.ts';
 
 interface Pace {
-  /** What a failure adds to the debt. */
   readonly failureMs: number;
   /** The largest debt that causes no wait. */
   readonly freeMs: number;

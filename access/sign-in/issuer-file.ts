@@ -47,7 +47,6 @@ export function parseKeys(text: string, source: string): Keys {
   return areKeys(keys) ? keys : refuse(source, `${KEYS} in "keys"`);
 }
 
-/** Returns the address of the keys. */
 export function parseDiscovery(text: string, source: string, expectedIssuer: string): string {
   const { issuer, jwks_uri: address } = membersOf(parseJson(text, source));
   if (issuer !== expectedIssuer) refuse(source, `${expectedIssuer} in "issuer"`);

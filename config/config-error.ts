@@ -1,6 +1,4 @@
-/**
- * One error that lists all problems of a configuration, so that the user can correct them at once.
- */
+/** One error with all problems of a configuration, so that the user can correct them together. */
 
 export interface Problem {
   /** For example `broker.conf:12`, `environment GANTRY_BROKER_LISTEN_PORT` or `argument 3`. */

@@ -1,7 +1,4 @@
-/**
- * Options of every role: its addresses, its management port and its metrics. The table of a role
- * includes them with a spread.
- */
+/** The options that every role's table includes: addresses, management port and metrics. */
 import { host, oneOf, port, text } from './options.ts';
 
 const pem = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };

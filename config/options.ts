@@ -190,7 +190,6 @@ export function oneOf<const Choice extends string>(
   };
 }
 
-/** `host:port;host:port`, empty for none. */
 export function addresses(row: Row<readonly Address[]>): Option<readonly Address[]> {
   return {
     ...declared(row),

@@ -8,7 +8,6 @@ import { type Entry, parseProperties } from './properties.ts';
 import type { Note } from './remarks.ts';
 
 export interface SettingsFile {
-  /** The name that the user gave. */
   readonly name: string;
   readonly text: string | Uint8Array;
 }

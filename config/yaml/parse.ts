@@ -87,7 +87,6 @@ function check(document: Document.Parsed): void {
   }
 }
 
-/** A node that is not an alias, with its number of values and its depth. */
 interface Measured {
   readonly node: unknown;
   size: number;

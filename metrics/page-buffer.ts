@@ -53,7 +53,6 @@ export class PageBuffer {
     this.length += all < ASCII_END ? text.length : buffer.write(text, start);
   }
 
-  /** Adds the start of a label, its value and the closing quote. */
   addLabel(labelStart: FixedText, value: string): void {
     this.addFixed(labelStart);
     this.#reserve(BYTES_PER_UNIT_MAX * value.length + 1);

@@ -1,7 +1,4 @@
-/**
- * The values of counters, gauges and histograms. They are plain numbers, so that counting is one
- * addition.
- */
+/** The values of counters, gauges and histograms, as plain numbers, so counting is one addition. */
 
 export class CounterSeries {
   value = 0;

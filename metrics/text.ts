@@ -44,7 +44,6 @@ class FamilyLines {
   /** The end of a line's labels, with the space before its value. */
   readonly #endText: string;
   readonly #end: FixedText;
-  /** The end of the labels for each bucket of a histogram. */
   #bucketEnds: readonly FixedText[] | undefined;
   readonly #firstLabels: FirstLabel[] = [];
 

@@ -448,7 +448,5 @@ function isOwnAddress(host: string): boolean {
 }
 
 function isReplica(config: BrokerConfig): boolean {
-  return (
-    config.brokerRole === 'SLAVE' || config.enableControllerMode || config.enableDLegerCommitLog
-  );
+  return config.brokerRole === 'SLAVE' || hasElections(config);
 }

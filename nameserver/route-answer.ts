@@ -1,11 +1,11 @@
 /** The answer to a client that asks for a topic: its brokers and queues, as in TopicRouteData. */
 
 import type { BrokerData, QueueData, TopicRouteData } from '../protocol/bodies/mod.ts';
-import { PERMISSION } from '../protocol/mod.ts';
+import { MASTER_ID, PERMISSION } from '../protocol/mod.ts';
 import type { BrokerGroup } from './broker-group.ts';
 import type { ExternalAddresses } from './external-addresses.ts';
 import { externalGroups } from './external-port.ts';
-import { MASTER_ID, minId, type Routes } from './routes.ts';
+import { minId, type Routes } from './routes.ts';
 
 /** Brokers synchronise their groups through these topics, so their routes never show a slave as master. */
 const MEMBER_TOPIC_PREFIX = 'rmq_sys_SYNC_BROKER_MEMBER_';

@@ -19,13 +19,12 @@ import {
   type QueueData,
   type TopicQueueMappingInfo,
 } from '../protocol/bodies/mod.ts';
-import { PERMISSION } from '../protocol/mod.ts';
+import { MASTER_ID, PERMISSION } from '../protocol/mod.ts';
 import { changeState } from '../runtime/mod.ts';
 import { type BrokerGroup, compareGroups } from './broker-group.ts';
 import { DepartedGroups } from './departed-groups.ts';
 import { type LiveBroker, LiveBrokers } from './live-brokers.ts';
 
-export const MASTER_ID = 0;
 /** Heartbeat timeout of brokers that do not send their own. */
 const TIMEOUT_MS = 120_000;
 /** `entriesMax` divided by this number is the maximum number of brokers. */

@@ -139,7 +139,13 @@ export {
 } from './messages/record.ts';
 export { endsWithSeal, RecordSeal, SEAL_BYTES, sealStartOf } from './messages/record-seal.ts';
 export { decodeLastKey, encodeLastKey, INDEX_TYPE } from './messages/search-key.ts';
-export { LARGE_PULL_FACTOR, PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
+export {
+  LARGE_PULL_FACTOR,
+  PERMISSION,
+  PULL_FLAG,
+  SYS_FLAG,
+  UNIT_SUBSCRIPTION,
+} from './messages/sys-flag.ts';
 export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';
 export * from './messages/topic-names.ts';
 export { PRIORITY_MAX, priorityOf } from './properties/priority.ts';

@@ -12,7 +12,13 @@ import {
   lockAnswer,
   lockRequest,
 } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure, PERMISSION, retryTopic } from '../../protocol/mod.ts';
+import {
+  type brokerRequests,
+  Failure,
+  PERMISSION,
+  retryTopic,
+  UNIT_SUBSCRIPTION,
+} from '../../protocol/mod.ts';
 import {
   type Handlers,
   type NoteRefusal,
@@ -67,8 +73,6 @@ type Names =
 const SCAN_MS = 10_000;
 /** Members to check in one turn. It is small, because a check may close a connection. */
 const MEMBERS_A_TURN = 200;
-/** System flag of topics created by clients in unit mode. */
-const UNIT_SUBSCRIPTION = 2;
 
 export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerRequests>, Names> {
   const { canaries, consumers, producers, locks } = parts;

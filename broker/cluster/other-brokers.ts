@@ -9,7 +9,7 @@ import {
   type TopicRouteData,
   topicRouteData,
 } from '../../protocol/bodies/mod.ts';
-import { Failure, nameServerRequests } from '../../protocol/mod.ts';
+import { Failure, MASTER_ID, nameServerRequests } from '../../protocol/mod.ts';
 import {
   isStandbyRefusal,
   RemoteRefusal,
@@ -23,7 +23,6 @@ import type { NameServerList } from './name-server-list.ts';
 
 /** RocketMQ's default for `forwardTimeout`. */
 const ANSWER_MS = 3000;
-const MASTER_ID = 0;
 
 export class OtherBrokers {
   readonly #runtime: Runtime;

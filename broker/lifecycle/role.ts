@@ -2,7 +2,7 @@
  * The role of a broker, master or slave. It can change while the broker runs. Services that only a
  * master needs are registered here and are started and stopped with the role.
  */
-import { Failure } from '../../protocol/mod.ts';
+import { Failure, MASTER_ID } from '../../protocol/mod.ts';
 import { changeState } from '../../runtime/mod.ts';
 
 /** A background task that can be started again after a stop. */
@@ -10,8 +10,6 @@ export interface RoleService {
   start(): void;
   stop(): void;
 }
-
-const MASTER_ID = 0;
 
 export class BrokerRole {
   #brokerId: number;

@@ -11,7 +11,7 @@ import {
   type UseReport,
   useReport,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
+import { brokerRequests, Failure, MASTER_ID, type RequestHeader } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -28,7 +28,6 @@ const PERIOD_MS = 2000;
 const ANSWER_MS = 3000;
 /** How long a report is valid. Longer than a failover, so that a group's figures survive one. */
 const VALID_MS = 10_000;
-const MASTER_ID = 0;
 const RATES: ReadonlySet<TenantLimit> = new Set(RATE_QUOTAS);
 
 export interface UseSharingParts extends ClusterGroupParts {

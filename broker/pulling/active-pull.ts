@@ -4,7 +4,7 @@
  * again by the current rules. It wakes at most once a turn, however many messages arrive.
  */
 
-import { Failure, responseCodes } from '../../protocol/mod.ts';
+import { Failure, MASTER_ID, responseCodes } from '../../protocol/mod.ts';
 import { answer, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead, queueOffset } from '../../store/mod.ts';
 import { filterOf } from '../clients/subscription.ts';
@@ -39,7 +39,6 @@ const HELD_BYTES = 384;
 /** How long a pull waits if this slave lacks its messages. The client may have no master to ask. */
 const LACKING_MS = 100;
 
-const MASTER_ID = 0;
 const CROWDED = 'Cannot send this large message now: unsent answers fill the memory, pull again';
 
 /** Maximum disk loads for a pull. Loaded data can be evicted while a tenant waits for its share. */

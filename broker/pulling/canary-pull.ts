@@ -1,5 +1,5 @@
 /** Starts a pull of a group with a canary, in the way that `canary/canary-pulls.ts` has chosen. */
-import { Failure } from '../../protocol/mod.ts';
+import { Failure, MASTER_ID } from '../../protocol/mod.ts';
 import { NO_ANSWER } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { CanaryPull } from '../canary/canary-pulls.ts';
@@ -8,8 +8,6 @@ import type { PullParameters } from './pull-parts.ts';
 import { requireMode } from './pull-permit.ts';
 import type { PullHandlerParts } from './pull-request.ts';
 import type { PullTerms } from './pull-terms.ts';
-
-const MASTER_ID = 0;
 
 export function startCanaryPull(
   parts: PullHandlerParts,

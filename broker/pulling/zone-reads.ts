@@ -6,6 +6,7 @@
  * slave keeps up. The master redirects a reader at most once in a lease. So if the slave cannot serve
  * the reader, the reader stays at the master until the lease ends.
  */
+import { MASTER_ID } from '../../protocol/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
@@ -15,7 +16,6 @@ const LEASE_MS = 5000;
 const KEPT_MS = 600_000;
 /** How long a stopping slave waits, so that busy readers pull once more and are redirected. */
 const STOP_MS = 200;
-const MASTER_ID = 0;
 
 /** `near`: this slave is in the reader's zone. `stray`: it is not, and must redirect the reader. */
 export type Visit = 'ordinary' | 'near' | 'stray';

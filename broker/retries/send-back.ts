@@ -20,6 +20,7 @@ import {
   parseProperties,
   popRetryTopicV1,
   retryTopic,
+  UNIT_SUBSCRIPTION,
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import { DiskError, type Random } from '../../runtime/mod.ts';
@@ -87,8 +88,6 @@ interface Appended {
 
 type Outcome = Appended | 'noCopy' | 'unsavedTopic';
 
-/** System flag of the retry topic of clients in unit mode. */
-const UNIT_SUBSCRIPTION = 2;
 /** Delay level of a message's first retry; each further retry uses the next level. */
 const FIRST_LEVEL = 3;
 

@@ -20,6 +20,7 @@ import {
   requireTopicName,
   retryTopic,
   SYS_FLAG,
+  UNIT_SUBSCRIPTION,
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
@@ -57,7 +58,6 @@ type Table = typeof brokerRequests;
 
 /** System flags of topics created by clients in unit mode. */
 const UNIT = 1;
-const UNIT_SUBSCRIPTION = 2;
 
 /** A request with a larger body counts as costly, because it may be a batch of hundreds of messages. */
 const CHEAP_BYTES_MAX = 32_768;

@@ -9,6 +9,7 @@ import { type UserChanges, type UserState, userChanges } from '../../protocol/bo
 import {
   brokerRequests,
   Failure,
+  MASTER_ID,
   NEAREST_NEIGHBOURS,
   type RequestHeader,
 } from '../../protocol/mod.ts';
@@ -35,7 +36,6 @@ const ANSWER_MS = 3000;
 const WAIT_MS = { start: 3000, change: 400 };
 const NONCE_BYTES = 16;
 const NAMES_SHOWN_MAX = 20;
-const MASTER_ID = 0;
 const EXPECTED_ERRORS = [RemoteRefusal, Failure, NetworkError, DiskError];
 
 export interface SharingParts extends ClusterGroupParts {

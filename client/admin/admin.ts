@@ -4,6 +4,7 @@
  */
 import {
   Failure,
+  MASTER_ID,
   PERMISSION,
   requireGroupName,
   requireReaderName,
@@ -12,7 +13,7 @@ import {
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { ClientOptions } from '../session/options.ts';
-import { MASTER_ID, mastersOf, type TopicRoute } from '../session/route.ts';
+import { mastersOf, type TopicRoute } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import {

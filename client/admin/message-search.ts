@@ -9,6 +9,7 @@ import {
   Failure,
   formatIp,
   INDEX_TYPE,
+  MASTER_ID,
   MalformedFrame,
   parseOffsetMessageId,
   requireTopicName,
@@ -17,7 +18,6 @@ import { formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { BodyOptions, ReceivedMessage } from '../messages/message.ts';
 import { inspectMessages } from '../messages/message-decoding.ts';
 import type { ClientOptions } from '../session/options.ts';
-import { MASTER_ID } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { clusterInfo } from './calls/servers.ts';

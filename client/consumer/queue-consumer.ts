@@ -12,6 +12,7 @@ import {
   Failure,
   isRetryTopic,
   LARGE_PULL_FACTOR,
+  MASTER_ID,
   PROPERTY,
   PULL_FLAG,
   responseCodes,
@@ -21,7 +22,7 @@ import { AssertionError, sleep } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-decoding.ts';
 import { abortable } from '../session/abortable.ts';
-import { findMaster, findReplica, MASTER_ID } from '../session/route.ts';
+import { findMaster, findReplica } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import type { Delivery } from './delivery.ts';

@@ -8,6 +8,7 @@
 import {
   brokerRequests,
   Failure,
+  MASTER_ID,
   PULL_FLAG,
   requireTopicName,
   responseCodes,
@@ -18,7 +19,7 @@ import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/
 import { decodeMessages } from '../messages/message-decoding.ts';
 import { abortable, type StartOptions, started } from '../session/abortable.ts';
 import type { ClientOptions } from '../session/options.ts';
-import { findReplica, MASTER_ID, subscribeQueues } from '../session/route.ts';
+import { findReplica, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';

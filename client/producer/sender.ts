@@ -8,7 +8,13 @@
  * twice. An idempotent producer asks brokers to store it only once. Only the broker group that may have
  * stored the message can recognize it, so an idempotent message is never retried on another group.
  */
-import { AUTO_CREATE_TOPIC, brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
+import {
+  AUTO_CREATE_TOPIC,
+  brokerRequests,
+  Failure,
+  MASTER_ID,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import type { Reply } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import type { MessageQueue, SendResult, SendStatus } from '../messages/message.ts';
@@ -16,7 +22,6 @@ import { abortable } from '../session/abortable.ts';
 import {
   findGroupWithoutMaster,
   findMaster,
-  MASTER_ID,
   publishQueues,
   type TopicRoute,
 } from '../session/route.ts';

@@ -5,10 +5,8 @@ import {
   type LogicalQueues,
   type TopicRouteData,
 } from '../../protocol/bodies/mod.ts';
-import { crc32, PERMISSION, queueIndexOf } from '../../protocol/mod.ts';
+import { crc32, MASTER_ID, PERMISSION, queueIndexOf } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
-
-export const MASTER_ID = 0;
 
 /** A master and its slaves. */
 export interface BrokerRoute {

@@ -8,6 +8,7 @@ import {
   brokerRequests,
   type Command,
   JAVA,
+  MASTER_ID,
   NO_BODY,
   NO_FIELDS,
   ONEWAY_FLAG,
@@ -32,7 +33,6 @@ import type { OutgoingMessage } from '../messages/message.ts';
 import { type Stamp, Tracing } from '../messages/tracing.ts';
 import { NameServers } from './name-servers.ts';
 import { type ClientOptions, clientIdOf, nameServerList } from './options.ts';
-import { MASTER_ID } from './route.ts';
 import { Routes } from './routes.ts';
 
 const POLL_MS = 30_000;

@@ -1,10 +1,10 @@
 /** Finds the groups of a local cluster's brokers, their masters, and the groups without a master. */
 
 import { setTimeout as pause } from 'node:timers/promises';
+import { MASTER_ID } from '../../protocol/mod.ts';
 import type { ClusterStatus, PodLine } from '../supervisor/messages.ts';
 import { askControllers, type Security, withInSync } from './in-sync.ts';
 
-const MASTER_ID = 0;
 const POLL_MS = 100;
 /** An election ends within this many polls, unless too many brokers of the group are gone. */
 const POLLS_MAX = 20;

@@ -4,7 +4,7 @@
  */
 import type { StatedCondition, TopicStatus } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
-import { type EntityPlan, isFinalizerDrop } from '../topics-and-groups/actions.ts';
+import { type EntityPlan, isFinalizerDrop, SOON_MS } from '../topics-and-groups/actions.ts';
 import type { BrokerView, Observed } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
 import type { LeavingPlan } from './leaving.ts';
@@ -19,7 +19,6 @@ export interface TopicPlan extends EntityPlan<TopicSettings> {
 
 type WithShrink = Omit<TopicPlan, 'leaving'>;
 
-const SOON_MS = 1_000;
 /** How often to check the progress of consumers. */
 const CONSUMER_POLL_MS = 10_000;
 

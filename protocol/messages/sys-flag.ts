@@ -37,3 +37,6 @@ export const LARGE_PULL_FACTOR = 8;
 
 /** The permissions of a topic or broker. */
 export const PERMISSION = { inherit: 1, write: 2, read: 4, priority: 8 } as const;
+
+/** The bit in a topic's `topicSysFlag` which says that a client in unit mode has subscribed. */
+export const UNIT_SUBSCRIPTION = 2;

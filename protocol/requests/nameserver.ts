@@ -10,6 +10,8 @@ const servedBy = ['nameserver'] as const;
 const broker = { brokerName: text, brokerAddr: text, clusterName: text, brokerId: long };
 const kvKey = { namespace: text, key: text };
 
+/** The `brokerId` of a master in registrations and routes. */
+export const MASTER_ID = 0;
 /** The neighbours of a broker group always include the next four groups, in the order of names. */
 export const NEAREST_NEIGHBOURS = 4;
 

@@ -3,13 +3,12 @@
  * may be at the other site. A group's "reader" is its master, or else its slave with the lowest id.
  */
 import { clusterInfo, servingBrokers } from '../../protocol/bodies/mod.ts';
-import { Failure, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
+import { Failure, MASTER_ID, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
 import { type NameServerClient, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
 import { quoted } from '../api/status.ts';
 import { Cache } from './cache.ts';
 
-const MASTER_ID = 0;
 const ALL = '';
 const REFRESH_MS = 5000;
 /** How long sends avoid a broker after it has failed. */

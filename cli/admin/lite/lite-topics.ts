@@ -3,12 +3,11 @@
 import * as admin from '../../../admin/mod.ts';
 import type { LiteLagQuery } from '../../../client/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
+import { MASTER_ID } from '../../../protocol/mod.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { DEFAULT_ROWS, jsonText, rowsText, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
-
-const MASTER_ID = 0;
 
 export async function showParent(invocation: Invocation, topic: string): Promise<void> {
   const rows = await withConnection(invocation, async (it) => {

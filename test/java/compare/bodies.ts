@@ -96,7 +96,7 @@ const topic = fc.record({
 });
 
 /** Two logical queues; the first 100 messages of the second one were on another broker. */
-const hostedQueues = {
+export const hostedQueues: object = {
   0: [{ gen: 0, bname: 'broker-a', queueId: 0, logicOffset: 0 }],
   1: [{ gen: 1, bname: 'broker-a', queueId: 1, logicOffset: 100 }],
 };

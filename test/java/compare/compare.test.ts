@@ -1,6 +1,7 @@
 /**
- * Sends the same requests to the Java servers and to ours, whose answers must be the same. The run
- * is short by default, and GANTRY_FORM=long makes it long. README.md has the other settings.
+ * Sends the same requests to the Java servers and to ours, whose answers must be the same: first
+ * the examples of the known differences, then random sequences. The random run is short by default,
+ * and GANTRY_FORM=long makes it long. README.md has the other settings.
  */
 import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
@@ -8,9 +9,11 @@ import { brokerRequestStates } from '../../../tools/served-requests.ts';
 import { firstSeed, isLong, ownPart } from '../../form.ts';
 import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
+import { checkExamples } from './examples.ts';
+import { createTopic, registerBroker } from './fixed-steps.ts';
 import { knownDifferences } from './known-differences.ts';
 import { sequencesOf } from './sequences.ts';
-import { PeerCrash, startSides } from './sides.ts';
+import { PeerCrash, type RunningSides, startSides } from './sides.ts';
 import type { Server } from './steps.ts';
 
 /** RocketMQ does not know these requests. */
@@ -43,9 +46,7 @@ const OURS: readonly string[] = [
 
 const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? firstSeed);
 const chosen = process.env['GANTRY_COMPARE_PEER'] || undefined;
-/** After this many answers, every difference that is not rare should have occurred. */
-const ANSWERS_FULL = 100_000;
-const answers = Number(process.env['GANTRY_COMPARE_ANSWERS'] || (isLong ? ANSWERS_FULL : 1000));
+const answers = Number(process.env['GANTRY_COMPARE_ANSWERS'] || (isLong ? 100_000 : 1000));
 const BROKER_SHARE = isLong ? 0.8 : 0.7;
 const SEQUENCES_AT_A_TIME = answers >= 10_000 ? 500 : 50;
 /** Stop after this many differences: they are enough to work on. */
@@ -64,35 +65,47 @@ const pairs = all.filter(({ server, release }) => {
 });
 if (pairs.length === 0) throw new Error(`GANTRY_COMPARE_PEER is not ${RELEASES.join(' or ')}`);
 
-/** The reasons of the known differences that have occurred. */
-const neededBy = { '5.3.3': new Set<string>(), '5.5.1': new Set<string>() };
-
 test.each(pairs)(
-  'the $server answers as that of RocketMQ $release does',
+  'the $server answers as that of RocketMQ $release does, except for the known differences',
   async ({ server, release }) => {
-    const { compared, crashes, needed, unknown } = await compareServer(server, release);
+    await using sides = await startSides(server, release);
+    // The examples come first, while no random sequence has left anything in the servers.
+    await expectExamples(sides, server);
+    const { compared, crashes, unknown } = await compareServer(sides, server);
     console.log(
       `${server} ${release}: ${compared} answers compared, from seed ${seed} on; ${crashes} crashes of the peer`,
     );
     expect(unknown.join('\n\n')).toBe('');
-    for (const reason of needed) neededBy[release].add(reason);
-    if (server !== 'broker' || answers < ANSWERS_FULL) return;
-    const idle = knownDifferences(release).filter(
-      ({ reason, isRare }) => isRare !== true && !neededBy[release].has(reason),
-    );
-    expect(idle.map(({ reason }) => reason)).toEqual([]);
   },
   isLong ? LONG_MS : undefined,
 );
 
-async function compareServer(server: Server, release: Release) {
+async function expectExamples(sides: RunningSides, server: Server): Promise<void> {
+  const rows = knownDifferences(sides.release).filter(
+    ({ example }) => example[0].server === server,
+  );
+  const startMs = performance.now();
+  const problems = await sides.during(checkExamples(sides, rows));
+  const tookMs = Math.round(performance.now() - startMs);
+  console.log(`${server} ${sides.release}: ${rows.length} examples played in ${tookMs} ms`);
+  expect.soft(problems.join('\n\n')).toBe('');
+
+  // The check can fail: both sides give the same answer here.
+  const same = server === 'broker' ? createTopic() : registerBroker();
+  const gone = await sides.during(checkExamples(sides, [{ reason: 'Gone', example: [same] }]));
+  expect(gone).toEqual(['The example of "Gone" shows no difference']);
+}
+
+/** Begins with the servers of `first`, and starts new ones after a crash. */
+async function compareServer(first: RunningSides, server: Server) {
+  const { release } = first;
   const sequences = sequencesOf(server, release, await servedBy(server, release));
   const wanted = answers * (server === 'broker' ? BROKER_SHARE : 1 - BROKER_SHARE);
-  const sum = { compared: 0, crashes: 0, needed: new Set<string>(), unknown: [] as string[] };
+  const sum = { compared: 0, crashes: 0, unknown: [] as string[] };
   const shown = new Set<string>();
   const isDone = (): boolean => sum.compared >= wanted || sum.unknown.length >= SHOWN_MAX;
   for (let round = 0; !isDone(); ) {
-    await using sides = await startSides(server, release);
+    await using sides = sum.crashes === 0 ? first : await startSides(server, release);
     try {
       while (!isDone()) {
         const run = {
@@ -103,7 +116,6 @@ async function compareServer(server: Server, release: Release) {
         };
         const comparison = await sides.during(compareSequences(sides, sequences, run));
         sum.compared += comparison.compared;
-        for (const { reason } of comparison.known.keys()) sum.needed.add(reason);
         sum.unknown.push(...comparison.unknown);
       }
     } catch (error) {

@@ -8,13 +8,7 @@
  * does not occur again and Gantry repeats its answer. Then only Java's answer has changed.
  */
 import fc from 'fast-check';
-import {
-  type Difference,
-  describeDifference,
-  firstDifference,
-  type KnownDifference,
-  kindOf,
-} from './difference.ts';
+import { type Difference, describeDifference, firstDifference, kindOf } from './difference.ts';
 import { lastAnswerOfGantry, play } from './play.ts';
 import type { Sides } from './sides.ts';
 import type { Step } from './steps.ts';
@@ -24,7 +18,6 @@ const SHRINK_MS = 10_000;
 
 export interface Comparison {
   readonly compared: number;
-  readonly known: ReadonlyMap<KnownDifference, number>;
   /** One text for each kind, with the sequence that shows it. */
   readonly unknown: readonly string[];
 }
@@ -42,7 +35,6 @@ export async function compareSequences(
   arbitrary: fc.Arbitrary<readonly Step[]>,
   { seed, sequences, atOnce, shown }: Run,
 ): Promise<Comparison> {
-  const known = new Map<KnownDifference, number>();
   const found = new Map<string, { index: number; difference: Difference; times: number }>();
   let compared = 0;
   const waiting = fc.sample(arbitrary, { seed, numRuns: sequences }).entries();
@@ -50,7 +42,6 @@ export async function compareSequences(
     for (const [index, steps] of waiting) {
       const played = await play(sides, steps);
       compared += played.compared;
-      for (const row of played.known) known.set(row, (known.get(row) ?? 0) + 1);
       if (played.unknown === undefined) continue;
       const kind = kindOf(played.unknown);
       if (shown.has(kind)) continue;
@@ -65,7 +56,7 @@ export async function compareSequences(
     shown.add(kind);
     return [`${times} × ${describeDifference(smallest ?? difference)}`];
   });
-  return { compared, known, unknown: (await Promise.all(unknown)).flat() };
+  return { compared, unknown: (await Promise.all(unknown)).flat() };
 }
 
 async function repeatsAnswer(sides: Sides, { steps, ours }: Difference): Promise<boolean> {

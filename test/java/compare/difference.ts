@@ -32,8 +32,6 @@ export interface KnownDifference {
   readonly reason: string;
   /** If absent, the row holds for both releases. */
   readonly release?: Release;
-  /** The difference need not occur in a long run. */
-  readonly isRare?: true;
   /** If absent, the row applies to any request. */
   readonly requests?: readonly string[];
   /** The place of the difference in the answers; if absent, their codes. */
@@ -43,6 +41,8 @@ export interface KnownDifference {
   /** The code of the answer, or a pattern for its remark. */
   readonly java?: number | RegExp;
   readonly gantry?: number | RegExp;
+  /** Steps that show the difference every time, with each release for which the row holds. */
+  readonly example: readonly [Step, ...Step[]];
 }
 
 export function firstDifference(

@@ -16,6 +16,8 @@ import type { Sides } from './sides.ts';
 import { isQuestion, isRepeatable, type Step } from './steps.ts';
 
 const ASK_AGAIN_MS = [5, 20, 80, 320, 1280];
+/** An awaited difference may need a timer of Java, on a busy machine. */
+const AWAIT_MS = [...ASK_AGAIN_MS, 2000, 4000, 8000];
 
 export interface Played {
   /** Number of answers that were compared. */
@@ -28,14 +30,24 @@ export interface Played {
 interface Context {
   readonly prefix: string;
   readonly release: Release;
+  readonly awaited: KnownDifference | undefined;
 }
 
-export async function play(sides: Sides, steps: readonly Step[]): Promise<Played> {
+/** With `awaited`, a question in the last step is repeated until it shows that difference. */
+export async function play(
+  sides: Sides,
+  steps: readonly Step[],
+  awaited?: KnownDifference,
+): Promise<Played> {
   const [{ server }] = steps as [Step];
   const prefix = sides.newPrefix();
   using java = await Player.join(sides.java, prefix);
   using gantry = await Player.join(sides.gantry, prefix);
-  const played = await playTogether(java, gantry, steps, { prefix, release: sides.release });
+  const played = await playTogether(java, gantry, steps, {
+    prefix,
+    release: sides.release,
+    awaited,
+  });
   if (server === 'broker') {
     await Promise.all([java.forget(steps, sides.release === '5.5.1'), gantry.forget(steps, true)]);
   }
@@ -64,7 +76,8 @@ async function playTogether(
       const outcomes = await Promise.all([java.play(step), gantry.play(step)]);
       return compare(steps.slice(0, index + 1), outcomes, context);
     };
-    const { difference, hasFailed } = await (isRepeatable(step) ? askAgain(ask) : ask());
+    const awaited = index === steps.length - 1 ? context.awaited : undefined;
+    const { difference, hasFailed } = await (isRepeatable(step) ? askAgain(ask, awaited) : ask());
     const row = difference && findKnown(difference);
     const compared = index + 1;
     if (difference !== undefined && row === undefined) {
@@ -77,12 +90,17 @@ async function playTogether(
   return { compared: steps.length, known };
 }
 
-/** Repeats the question until both answers are equal, or differ in a known way. */
-async function askAgain(ask: () => Promise<Compared>): Promise<Compared> {
+/** Repeats the question until the answers differ as awaited, or else until nothing is unknown. */
+async function askAgain(
+  ask: () => Promise<Compared>,
+  awaited: KnownDifference | undefined,
+): Promise<Compared> {
   let compared = await ask();
-  for (const pauseMs of ASK_AGAIN_MS) {
+  for (const pauseMs of awaited === undefined ? ASK_AGAIN_MS : AWAIT_MS) {
     const { difference } = compared;
-    if (difference === undefined || findKnown(difference) !== undefined) break;
+    const row = difference && findKnown(difference);
+    const isExplained = difference === undefined || row !== undefined;
+    if (awaited === undefined ? isExplained : row === awaited) break;
     await sleep(pauseMs);
     compared = await ask();
   }

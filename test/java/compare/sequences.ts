@@ -2,49 +2,15 @@
 import fc from 'fast-check';
 import type { Release } from '../releases.ts';
 import { bodies } from './bodies.ts';
-import { isQuestion, plainStep, readable, requireRow, type Server, type Step } from './steps.ts';
-import { createGroup, createTopic, sendMessage, themes } from './themes.ts';
+import { createGroup, createTopic, heartbeat, registerBroker, sendMessage } from './fixed-steps.ts';
+import { isQuestion, readable, requireRow, type Server, type Step } from './steps.ts';
+import { themes } from './themes.ts';
 import { fieldsOf } from './values.ts';
 
 /** Requests that create what most others need. They come first, and each may be left out. */
 const beginnings: Readonly<Record<Server, readonly Step[]>> = {
-  broker: [
-    createTopic(),
-    createGroup(),
-    plainStep('broker', 'HEART_BEAT', {
-      body: {
-        clientID: '~c1',
-        producerDataSet: [{ groupName: '~g1' }],
-        consumerDataSet: [
-          {
-            groupName: '~g1',
-            consumeType: 'CONSUME_PASSIVELY',
-            messageModel: 'CLUSTERING',
-            consumeFromWhere: 'CONSUME_FROM_FIRST_OFFSET',
-            subscriptionDataSet: [{ topic: '~t1', subString: '*', subVersion: 1 }],
-          },
-        ],
-      },
-    }),
-    sendMessage(),
-  ],
-  nameserver: [
-    plainStep('nameserver', 'REGISTER_BROKER', {
-      fields: {
-        brokerName: '~b1',
-        brokerAddr: '~a1',
-        clusterName: '~k1',
-        brokerId: '0',
-        haServerAddr: '',
-      },
-      body: {
-        topicConfigSerializeWrapper: {
-          dataVersion: { counter: 1, stateVersion: 0, timestamp: 1 },
-          topicConfigTable: { '~t1': { topicName: '~t1' }, '~t3': { topicName: '~t3' } },
-        },
-      },
-    }),
-  ],
+  broker: [createTopic(), createGroup(), heartbeat(), sendMessage()],
+  nameserver: [registerBroker()],
 };
 
 function stepOf(server: Server, request: string): fc.Arbitrary<Step> {

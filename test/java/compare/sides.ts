@@ -38,6 +38,8 @@ const options = {
   batchDeleteTopicMaxRate: 0,
   brokerFastFailureEnable: false,
   timerFlushIntervalMs: 3_600_000,
+  // An example waits for this check.
+  transactionCheckInterval: 1000,
   waitTimeMillsInSendQueue: 60_000,
 };
 

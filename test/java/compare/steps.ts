@@ -23,6 +23,7 @@ export const LAST_MESSAGE_ID = '@message';
 export const LAST_MESSAGE_OFFSET = '@offset';
 /** Length of the text that replaces `~`. */
 export const PREFIX_BYTES = 7;
+const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 
 export type Server = 'broker' | 'nameserver';
 
@@ -49,8 +50,14 @@ export interface Meaning {
   readonly messageId: string;
 }
 
+/**
+ * Counts with letters only, so that no two prefixes have the same hash in Java. Its index knows a
+ * key only by the hash, and would find the messages of another sequence.
+ */
 export function prefixOf(sequence: number): string {
-  return `q${sequence.toString(36).padStart(PREFIX_BYTES - 2, '0')}_`;
+  const digits = sequence.toString(26).padStart(PREFIX_BYTES - 2, '0');
+  const letters = Array.from(digits, (digit) => LETTERS[Number.parseInt(digit, 26)]);
+  return `q${letters.join('')}_`;
 }
 
 export function commandOf(step: Step, meaning: Meaning, opaque: number): Command {

@@ -4,7 +4,17 @@
  */
 import type { WireFields } from '../../../protocol/mod.ts';
 import type { Release } from '../releases.ts';
-import { plainStep, readable, type Step } from './steps.ts';
+import {
+  bindGroup,
+  createGroup,
+  createLiteParent,
+  createTopic,
+  property,
+  sendMessage,
+  subscribeLite,
+  toLiteTopic,
+} from './fixed-steps.ts';
+import { readable, type Step } from './steps.ts';
 
 export interface Theme {
   /** If absent, both releases have the feature. */
@@ -17,42 +27,7 @@ export interface Theme {
 
 const LIGHT_QUEUE = '%LMQ%~q1';
 
-export function createTopic(more: WireFields = {}): Step {
-  const fields = {
-    topic: '~t1',
-    defaultTopic: 'TBW102',
-    readQueueNums: '2',
-    writeQueueNums: '2',
-    perm: '6',
-    topicFilterType: 'SINGLE_TAG',
-    order: 'false',
-  };
-  return plainStep('broker', 'UPDATE_AND_CREATE_TOPIC', { fields: { ...fields, ...more } });
-}
-
-export function createGroup(more: object = {}): Step {
-  const body = { groupName: '~g1', ...more };
-  return plainStep('broker', 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', { body });
-}
-
-export function sendMessage(moreProperties = ''): Step {
-  const fields = {
-    producerGroup: '~g1',
-    topic: '~t1',
-    defaultTopic: 'TBW102',
-    defaultTopicQueueNums: '2',
-    queueId: '0',
-    sysFlag: '0',
-    bornTimestamp: '0',
-    flag: '0',
-    properties: `KEYS\u0001~key\u0002TAGS\u0001red\u0002${moreProperties}`,
-  };
-  return plainStep('broker', 'SEND_MESSAGE', { fields, body: 'hello' });
-}
-
-const property = (name: string, value: string): string => `${name}\u0001${value}\u0002`;
 const withPriority = (priority: string): string => property('_SYS_MSG_PRIORITY_', priority);
-const toLiteTopic = (name: string): string => property('__LITE_TOPIC', name);
 const toLightQueues = (names: string): string => property('INNER_MULTI_DISPATCH', names);
 
 function withFields(step: Step, fields: WireFields): Step {
@@ -117,20 +92,12 @@ const lightQueues: Theme = {
       : sendingToLightQueues(step, index),
 };
 
-const subscription = {
-  action: 'PARTIAL_ADD',
-  clientId: '~c1',
-  group: '~g1',
-  topic: '~t1',
-  liteTopicSet: ['~l1'],
-};
-
 const liteTopics: Theme = {
   release: '5.5.1',
   beginning: [
-    createTopic({ attributes: '+message.type=LITE,+lite.topic.expiration=60' }),
-    createGroup({ attributes: { '+lite.bind.topic': '~t1' } }),
-    plainStep('broker', 'LITE_SUBSCRIPTION_CTL', { body: { subscriptionSet: [subscription] } }),
+    createLiteParent(),
+    bindGroup(),
+    subscribeLite(),
     sendMessage(toLiteTopic('~l1')),
     sendMessage(toLiteTopic('~l1')),
   ],

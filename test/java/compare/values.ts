@@ -43,7 +43,7 @@ function weighted<T>(choices: readonly (readonly [number, readonly T[]])[]): fc.
 }
 
 /** A name with this many characters. */
-function long(characters: number): string {
+export function long(characters: number): string {
   return `~${'n'.repeat(characters - PREFIX_BYTES)}`;
 }
 
@@ -221,6 +221,21 @@ export function fieldsOf(
     return [row.key, mostly(isUsual ? { ...values, isAlwaysThere: true } : values)] as const;
   });
   return fc.record(Object.fromEntries(members)).map(present);
+}
+
+/** The fields that a request must have, each with its simplest value, and then the `changes`. */
+export function simplestFields(
+  request: string,
+  rows: readonly HeaderRow[],
+  changes: Readonly<Record<string, string | undefined>>,
+): Record<string, string> {
+  const members = rows
+    .filter(({ name }) => !OF_SITES.has(name))
+    .map((row) => {
+      const { usual, isAlwaysThere } = valuesOf(request, row);
+      return [row.key, row.field.required || isAlwaysThere === true ? usual[0] : undefined];
+    });
+  return present({ ...Object.fromEntries(members), ...changes });
 }
 
 function present(fields: Readonly<Record<string, string | undefined>>): Record<string, string> {

@@ -67,7 +67,7 @@ async function overtaken(
 ) {
   let open = count;
   const calls = Array.from({ length: count }, () => flood().then(() => open--));
-  await calls[0];
+  await Promise.race(calls);
   await other();
   const left = open;
   await Promise.all(calls);

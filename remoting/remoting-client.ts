@@ -324,7 +324,7 @@ export class RemotingClient implements AsyncDisposable {
     return client;
   }
 
-  /** A method, so that the compiler does not assume that the value survives an `await`. */
+  /** Use this after an `await`: the compiler would assume that the field has not changed. */
   #isClosed(): boolean {
     return this.#closed;
   }

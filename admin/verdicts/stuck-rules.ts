@@ -26,7 +26,7 @@ import {
   sumOf,
 } from './verdict.ts';
 
-/** A message counts as overtaken once at least this many later messages are finished. */
+/** A message counts as overtaken only if at least this many later messages are finished. */
 const OVERTAKEN_MIN = 3;
 const ATTEMPTS_MIN = 3;
 /** A rate covers one minute and is updated every ten seconds, so it may include events this old. */

@@ -186,8 +186,8 @@ async function sweep(parts: ClientParts): Promise<void> {
 }
 
 /**
- * Registers one consumer of a heartbeat. Returns false if the heartbeat omits subscriptions that
- * the broker does not know.
+ * Registers one consumer of a heartbeat. Returns false if the heartbeat has only a fingerprint of the
+ * subscriptions, and the broker does not know that fingerprint.
  */
 function join(
   parts: ClientParts,

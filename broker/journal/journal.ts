@@ -23,7 +23,7 @@ import { Replay } from './replay.ts';
 import type { TableReader } from './table-reader.ts';
 import { type Row, type SnapshotSteps, Writer, type WrittenSnapshot } from './writer.ts';
 
-/** Ordinary commits are batched for this long. After a failover, their messages are consumed again. */
+/** Ordinary commits are batched for this long. If a failover loses a batch, consumers get repeats. */
 const BATCH_MS = 50;
 const TICK_MS = 250;
 /** Rounds of queue changes that a new master applies at once, so that the topics can take sends. */

@@ -86,7 +86,7 @@ export class Registration {
   readonly #bodies: LargeBodies;
   readonly #formerHosts: FormerHosts;
   readonly #links = new Map<string, NameServerLink>();
-  /** This broker's identity at each name server that may know it by its own address. */
+  /** By name server: what this broker may have registered with its own address, not the group's. */
   readonly #knownAs = new Map<string, Identity>();
   /** For each name server, the deleted topics that must still be reported to it. */
   readonly #deleted = new WeakMap<Address, Set<string>>();

@@ -29,7 +29,7 @@ export class ConfiguredRoles implements Elections {
     },
   };
   readonly isChosenForBackups = (): boolean => true;
-  /** This process's start time. It tells slaves of a restart, which may have changed the log's end. */
+  /** This process's start time. By it, slaves notice a restart, which may change the log's end. */
   readonly startMs: number;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;

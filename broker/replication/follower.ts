@@ -257,7 +257,7 @@ export class Follower {
         if (this.#path && epoch > this.#role.epoch) refuse('its site is in a later generation');
         this.#state.epochs.begin(epoch, start);
       },
-      // The link commits at the end of the turn, after its report.
+      // `MasterLink` commits the store at the end of the turn, after it has reported the log's end.
       onConfirmed: (offset) => {
         if (this.#path === undefined) this.confirmedByMaster = offset;
       },

@@ -39,7 +39,7 @@ export function nextFollowed({ brokerSet, groups, inherited, site }: Observed): 
   if (site?.newIndexes === undefined) return inherited;
   const { followed, newIndexes, written } = site;
   if (!site.isFollowing) return keptAsPrimary(followed, written);
-  // Record nothing until a broker has started (e.g. in a restore), so the spec can still be fixed.
+  // While no broker has started, as in a restore, record nothing: a user may still correct the spec.
   if (followed === undefined && groups.length > 0 && !groups.some((one) => one.site)) {
     return undefined;
   }

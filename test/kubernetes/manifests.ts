@@ -4,7 +4,10 @@ import { stringify } from 'yaml';
 export interface ClusterOptions {
   readonly name?: string;
   readonly namespace?: string;
+  /** Of each broker set. */
   readonly groups?: number;
+  /** The names of the broker sets. */
+  readonly sets?: readonly string[];
   readonly size?: string;
   readonly storageClass?: string;
   readonly image?: string;
@@ -35,20 +38,18 @@ export function clusterManifest(options: ClusterOptions = {}): string {
     metadata: { name, namespace },
     spec: {
       nameServer: { replicas: 1, pod: { terminationGracePeriodSeconds: 5 } },
-      brokerSets: [
-        {
-          name: 'broker',
-          groups,
-          replicas: 1,
-          durability: 'Async',
-          storage: { size, storageClassName: storageClass },
-          update: { settle: '1s', progressDeadline },
-          probes: { readiness: { periodSeconds: 1 } },
-          pod,
-          image,
-          config,
-        },
-      ],
+      brokerSets: (options.sets ?? ['broker']).map((set) => ({
+        name: set,
+        groups,
+        replicas: 1,
+        durability: 'Async',
+        storage: { size, storageClassName: storageClass },
+        update: { settle: '1s', progressDeadline },
+        probes: { readiness: { periodSeconds: 1 } },
+        pod,
+        image,
+        config,
+      })),
     },
   });
 }

@@ -36,7 +36,7 @@ const onKubernetes = { needs: [...needs, 'image'] };
 const [API, NODES] = ['test/kubernetes/with-api-server', 'test/kubernetes/with-nodes'];
 
 const rows: Readonly<Record<string, Row>> = {
-  'power-cuts': { minutes: 7, commands: ['npm run -s power-cuts'] },
+  'power-cuts': { minutes: 10, commands: ['npm run -s power-cuts'] },
   'planted-defects': { minutes: 30, files: ['**/planted-defects'] },
   lives: {
     minutes: 35,

@@ -1,30 +1,28 @@
-/** One cluster that grows to 200 broker groups, whose pods are simulated: what that costs the operator. */
+/** What a new cluster of 200 broker groups costs the operator. The pods are simulated. */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { isLong } from '../../form.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
 import { isConverged } from './operations.ts';
 
-const SIZES = isLong ? [20, 200] : [2, 20];
-const RSS_MAX_MIB = 300;
-const TIMEOUT_MS = 1_200_000;
-
-let world: World;
-
-beforeAll(async () => {
-  // With a lease, an operator would lose it when the machine stalls, and then end.
-  world = await World.start({ isOnPaper: true, operator: { leaderElection: 'false' } });
-});
-
-afterAll(() => world[Symbol.asyncDispose]());
+const SIZES = isLong ? [20, 200] : [4, 20];
+/** A set has at most 64 groups. */
+const SETS = ['a', 'b', 'c', 'd'];
+/** The operator's memory limit in its chart. */
+const RSS_MAX_MIB = 384;
+const TIMEOUT_MS = 300_000;
 
 test.each(SIZES)(
   'the cluster converges with %i groups',
   async (groups) => {
+    // With a lease, an operator would lose it when the machine stalls, and then end.
+    const operator = { leaderElection: 'false' };
+    await using world = await World.start({ isOnPaper: true, operator });
     const fromMs = Date.now();
-    await world.server.apply(clusterManifest({ groups, progressDeadline: '10m' }));
+    const options = { sets: SETS, groups: groups / SETS.length, progressDeadline: '10m' };
+    await world.server.apply(clusterManifest(options));
     await until(
       async () => (await world.list('rocketmqclusters', 'default')).every(isConverged),
       () => `The cluster does not converge with ${groups} groups`,
@@ -40,5 +38,5 @@ test.each(SIZES)(
     expect(await world.list('pods', 'default')).toHaveLength(groups + 1);
     expect(peakMib).toBeLessThan(RSS_MAX_MIB);
   },
-  TIMEOUT_MS,
+  2 * TIMEOUT_MS,
 );

@@ -71,8 +71,9 @@ function expected(detail: Detail, schema: unknown): string {
   if (keyword === 'uniqueItems') return 'an entry stands in it twice';
   if (keyword === 'maxLength') return `at most ${params.limit} letters`;
   if (keyword === 'minLength' && params.limit === 1) return 'it must not be empty';
-  if (keyword === 'maxProperties' || keyword === 'maxItems')
+  if (keyword === 'maxProperties' || keyword === 'maxItems') {
     return `at most ${params.limit} entries`;
+  }
   if (keyword === 'minItems') {
     return params.limit === 1 ? 'at least 1 entry' : `at least ${params.limit} entries`;
   }

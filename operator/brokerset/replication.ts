@@ -1,5 +1,4 @@
 /** The brokers of a group as replicas: which one is the master, and which are in sync. Pure. */
-import { MASTER_ID } from '../../protocol/mod.ts';
 import type { Replica, ReplicaSet } from '../admin/mod.ts';
 import type { ObservedBroker, ObservedGroup } from './observed.ts';
 
@@ -30,6 +29,8 @@ function findMaster(
   if (known === undefined) return masters[0];
   return masters.find((broker) => replicaOf(broker, known)?.id === known.masterId);
 }
+
+const MASTER_ID = 0;
 
 /**
  * Finds the broker's replica, preferring a live id. After a volume change, old ids share the address.

@@ -1,5 +1,7 @@
 /** The sharing of users in a cluster that is so large that each group asks only its neighbours. */
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { replaceFile } from '../../runtime/mod.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
 import { ClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { UserSharing } from './user-sharing.ts';
 
@@ -38,4 +40,39 @@ test('a change passes between groups whose neighbours all share no users', () =>
     await it.addUser('shop');
     await it.sleep(2 * ROUND_MS);
     expect(await findHolders(it, ['g08'])).toEqual(['g08']);
+  }));
+
+test.each(['restarts', 'keeps running'])(
+  'a group that %s learns of a deletion while all its neighbours have no power',
+  (how) =>
+    ClosedCluster.run({}, async (it) => {
+      const hosts = await Promise.all(names.map((name) => it.addGroup(name)));
+      await it.addUser('shop');
+      await it.sleep(4 * ROUND_MS);
+      if (how === 'restarts') hosts[5]?.kill();
+      for (const at of [6, 7, 8, 9, 13, 1]) hosts[at]?.crash();
+      await it.users.deleteUser(it.master, 'shop');
+      if (how === 'restarts') hosts[5]?.restart();
+      await it.sleep(5 * ROUND_MS);
+      expect(await findHolders(it, ['g05'])).toEqual([]);
+    }),
+);
+
+test('a new group takes only those users of an older version that all groups have', () =>
+  ClosedCluster.run({}, async (it) => {
+    const settings = ['brokerClusterName=old'];
+    const hosts = await Promise.all(names.map((name) => it.addGroup(name, settings)));
+    const user = { password: 'p', policies: [], userStatus: 'enable', userType: 'Normal' };
+    for (const [at, host] of hosts.entries()) {
+      host.kill();
+      const users = at === 10 ? { kept: user } : { kept: user, shop: user };
+      replaceFile(host.boot().disk, `${STORE}/config/gantry-users.json`, JSON.stringify({ users }));
+      host.kill();
+      host.restart();
+    }
+    await it.sleep(2 * ROUND_MS);
+    await it.addGroup('z', settings);
+    await using users = it.users;
+    const copied = (await users.users('z:10911')).map(({ username }) => username);
+    expect([copied.includes('kept'), copied.includes('shop')]).toEqual([true, false]);
   }));

@@ -68,8 +68,6 @@ export class UserSharing {
   #process: string | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
-  /** Whether to ask all groups, because so many neighbours refused that a change may not get through. */
-  #asksAll = false;
   /** Whether fetched passwords were dropped because there is no key file. */
   #hasDroppedPasswords = false;
   readonly #isOn: boolean;
@@ -108,7 +106,7 @@ export class UserSharing {
     this.#timer?.cancel();
   }
 
-  /** Resolves when this broker has the changes of all groups that answer in time. */
+  /** Resolves when this broker has the changes of the asked groups that answer in time. */
   async catchUp(before: keyof typeof WAIT_MS): Promise<void> {
     const { runtime } = this.#parts;
     if (!this.#isOn) return;
@@ -116,7 +114,7 @@ export class UserSharing {
     const late = new Promise<void>((resolve) => {
       timer = runtime.clock.after(WAIT_MS[before], resolve);
     });
-    await Promise.race([this.#fetchAll(), late]);
+    await Promise.race([this.#fetchAll(before === 'start'), late]);
     timer?.cancel();
     if (before === 'start') this.#endRound();
   }
@@ -149,7 +147,7 @@ export class UserSharing {
     return encrypt(key, userChanges.encode(changes, 'standard'), runtime.random);
   }
 
-  async #fetchAll(): Promise<void> {
+  async #fetchAll(isStart = false): Promise<void> {
     /** The names of the groups, by address. */
     const asked = new Map<string, string>();
     const visit = async (groups: ClusterGroups): Promise<void> => {
@@ -158,12 +156,11 @@ export class UserSharing {
       await Promise.all(further.map(({ name, address }) => this.#fetch(name, address)));
     };
     const isStopped = (): boolean => this.#isStopped;
-    const neighboursOf = this.#asksAll ? undefined : this.#parts.config.brokerName;
-    const visitor = { isStopped, neighboursOf, visit, onError: this.#passOver };
-    await visitClusterGroups(this.#parts, visitor);
-    const refusing = [...asked.values()].filter((name) => this.#sources.get(name)?.isRefusing);
-    this.#asksAll = refusing.length >= NEAREST_NEIGHBOURS;
-    if (this.#asksAll && neighboursOf !== undefined) await this.#fetchAll();
+    const { brokerName } = this.#parts.config;
+    const visitor = { isStopped, visit, onError: this.#passOver };
+    if (!isStart) await visitClusterGroups(this.#parts, { ...visitor, neighboursOf: brokerName });
+    const neighbours = [...asked.values()].flatMap((name) => this.#sources.get(name) ?? []);
+    if (isStart || areInsufficient(neighbours)) await visitClusterGroups(this.#parts, visitor);
     this.#endRound();
   }
 
@@ -303,4 +300,12 @@ export class UserSharing {
   #randomText(): string {
     return this.#parts.runtime.random.bytes(NONCE_BYTES).toString('hex');
   }
+}
+
+/** Whether a broker must ask all groups, because it cannot rely on these neighbours alone. */
+function areInsufficient(neighbours: readonly Source[]): boolean {
+  // Users without versions are taken only if all groups have them.
+  if (neighbours.some(({ older }) => older.size > 0)) return true;
+  if (neighbours.length > 0 && neighbours.every(({ hasFailed }) => hasFailed)) return true;
+  return neighbours.filter(({ isRefusing }) => isRefusing).length >= NEAREST_NEIGHBOURS;
 }

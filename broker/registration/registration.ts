@@ -232,6 +232,8 @@ export class Registration {
   }
 
   #beat(): void {
+    // A heartbeat would keep the route to this broker's former process alive.
+    if (this.#parts.isHeld?.() === true) return;
     const { code, request } = nameServerRequests.BROKER_HEARTBEAT;
     const fields = request.encode(this.#identity());
     for (const { address, isRegistered } of this.#links.values()) {

@@ -31,8 +31,8 @@ import { Unregistrations } from './unregistrations.ts';
 
 /** Timeout for notices to the members of a group. Slower members are skipped. */
 const NOTICE_TIMEOUT_MS = 300;
-/** Memory per route entry (one topic in one broker group), including room for garbage and buffers. */
-const MEMORY_PER_ROUTE_ENTRY = 1024;
+/** Memory per route entry (one topic in one broker group). Low, so that routes which fit are kept. */
+const MEMORY_PER_ROUTE_ENTRY = 256;
 
 export interface NameServerOptions {
   /** The properties file of the name server. Settings changed by request are written to it. */

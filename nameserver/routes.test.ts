@@ -385,10 +385,10 @@ describe('in a large cluster', () => {
   });
 
   test('full routes leave out new topics and brokers, and still follow the others', () => {
-    const routes = new Routes(rules, 32);
-    const topics = new Map(Array.from({ length: 40 }, (_, at) => [`T${at}`, queues()]));
+    const routes = new Routes(rules, 128);
+    const topics = new Map(Array.from({ length: 72 }, (_, at) => [`T${at}`, queues()]));
     routes.register(member(0, { topics }), 0);
-    expect([routes.topics.size, routes.leftOutCount]).toEqual([32, 8]);
+    expect([routes.topics.size, routes.leftOutCount]).toEqual([64, 8]);
     const next = member(0, { brokerAddr: 'next:1', topics: topics.set('T0', queues(4)) });
     expect(routes.register(next, 0).kind).toBe('registered');
     expect(routes.topics.get('T0')?.get('g0')?.perm).toBe(4);
@@ -396,6 +396,18 @@ describe('in a large cluster', () => {
     routes.unregister([member(0), next]);
     expect(routes.register(member(1), 0).kind).toBe('registered');
     expect([...routes.topics.keys()]).toEqual(['g1', 'T1']);
+  });
+
+  test('a static topic that was left out returns with its mapping', () => {
+    const routes = new Routes(rules, 128);
+    const topics = new Map(Array.from({ length: 64 }, (_, at) => [`full${at}`, queues()]));
+    const mappings = [{ ...topicQueueMappingInfo.fallback(), topic: 'T1', bname: 'g1' }];
+    routes.register(member(0, { topics }), 0);
+    routes.register(member(1, { mappings }), 0);
+    expect(routes.topics.has('T1')).toBe(false);
+    routes.unregister([member(0)]);
+    routes.register(member(1, { mappings }), 0);
+    expect(routes.mappings.has('T1')).toBe(true);
   });
 
   test.each([

@@ -28,7 +28,7 @@ import { type LiveBroker, LiveBrokers } from './live-brokers.ts';
 /** Heartbeat timeout of brokers that do not send their own. */
 const TIMEOUT_MS = 120_000;
 /** `entriesMax` divided by this number is the maximum number of brokers. */
-const ENTRIES_A_BROKER = 16;
+const ENTRIES_A_BROKER = 64;
 
 export interface BrokerIdentity {
   readonly cluster: string;
@@ -325,13 +325,20 @@ export class Routes {
     const isNews = isFirst || this.#isNewVersion(registration);
     this.#dropMissing(registration);
     const mask = !isMaster && group.enableActingMaster ? ~PERMISSION.write : ~0;
+    this.#registerQueues(registration, mask, isNews);
+  }
+
+  /** If `isNews` is false, adds only the topics that are missing. */
+  #registerQueues(registration: BrokerRegistration, mask: number, isNews: boolean): void {
+    const { brokerName } = registration;
+    const { entryCount } = this;
     for (const [topic, queues] of registration.topics) {
       if (!isNews && this.topics.get(topic)?.has(brokerName) === true) continue;
       const { readQueueNums, writeQueueNums, topicSysFlag } = queues;
       const perm = queues.perm & mask;
       this.#setQueues(topic, { brokerName, perm, readQueueNums, writeQueueNums, topicSysFlag });
     }
-    if (isNews) this.#registerMappings(registration.mappings);
+    if (isNews || this.entryCount > entryCount) this.#registerMappings(registration.mappings);
   }
 
   #isNewVersion({ cluster, brokerAddr, dataVersion, primaryAddr }: BrokerRegistration): boolean {
@@ -371,7 +378,8 @@ export class Routes {
   #setQueues(topic: string, data: QueueData): void {
     const queues = this.topics.get(topic) ?? new Map<string, QueueData>();
     if (!queues.has(data.brokerName)) {
-      if (this.entryCount >= this.entriesMax) {
+      // A topic needs about as much memory as one of its entries.
+      if (this.entryCount + this.topics.size >= this.entriesMax) {
         this.leftOutCount++;
         return;
       }

@@ -324,11 +324,12 @@ test('a master returns although consumers commit at its slave without a pause', 
     for (let count = 0; count < 20; count++) await world.send(`m${count}`);
     await world.killMaster();
     await world.sleep(1000);
-    // After each hand-over, a newer commit is waiting already.
+    // After each hand-over, a newer commit is waiting already. It names no offset of the master,
+    // because an older snapshot from the master would overrule it and end the series.
     let offset = 10;
     using _ = replace(SlaveCommits.prototype, 'forget', (forget, commits) => (sent) => {
       forget(sent);
-      commits.onCommit(`${QUEUE.topic}@${QUEUE.consumerGroup}`, 0, offset + 1, offset++);
+      commits.onCommit(`${QUEUE.topic}@${QUEUE.consumerGroup}`, 0, ++offset, undefined);
     });
     await world.commit(SLAVE, offset);
     await returnOfMaster(world);

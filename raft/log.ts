@@ -54,7 +54,7 @@ export class RaftLog {
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
       assert(entry.index === this.lastIndex + 1, 'an entry that follows the last one');
-      this.#entries.push(entry);
+      this.#entries.push(withOwnMemory(entry));
       if (entry.kind === 'members') {
         this.#memberships.push({ index: entry.index, members: decodeMembers(entry.data) });
       }
@@ -99,4 +99,12 @@ export class RaftLog {
     this.#entries = [];
     this.#memberships = [{ index: snapshot.index, members: snapshot.members }];
   }
+}
+
+/** A small buffer is often a view of a large one, which the log would keep until its next snapshot. */
+function withOwnMemory(entry: Entry): Entry {
+  if (entry.data.length === entry.data.buffer.byteLength) return entry;
+  const data = Buffer.allocUnsafeSlow(entry.data.length);
+  entry.data.copy(data);
+  return { ...entry, data };
 }

@@ -1,5 +1,4 @@
 /** Lists of all clusters, brokers or topics, for tools. */
-
 import { brokerMemberGroupAnswer, clusterInfo, type TopicList } from '../protocol/bodies/mod.ts';
 import { UNIT_SUBSCRIPTION } from '../protocol/mod.ts';
 import { hasAny } from '../runtime/mod.ts';
@@ -7,7 +6,7 @@ import type { Members } from './external-port.ts';
 import { brokerDataOf } from './route-answer.ts';
 import type { Routes } from './routes.ts';
 
-/** Bits of a topic's flags for units, which are sites that replicate to each other. */
+/** The bit in a topic's flags for units, which are sites that replicate to each other. */
 const UNIT = 1;
 
 export type UnitKind = 'unit' | 'subscribed' | 'subscribedOutside';

@@ -95,7 +95,8 @@ export async function startBroker(
   options: BrokerOptions = {},
 ): Promise<Broker> {
   const { configFile, given, labels, openBucket = s3Of(machine), ...ports } = options;
-  if (asked.restoreEndpoint !== '') await restoreAtStart(machine, asked, openBucket);
+  const restored =
+    asked.restoreEndpoint === '' ? undefined : await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   preferElections(machine.log, config);
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
@@ -106,6 +107,7 @@ export async function startBroker(
     ...ports,
     registry,
     openBucket,
+    restored,
     dropTopic: (name) => dropTopic(parts, name),
     schedule: () => schedule(),
     membershipPorts: {

@@ -129,7 +129,12 @@ export { ZONE_LABEL } from './objects/spread.ts';
 export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts';
 export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';
-export { backupProperties, isRestoring, restoreProperties } from './role-files/backup.ts';
+export {
+  backupProperties,
+  isRestoring,
+  restoredGroups,
+  restoreProperties,
+} from './role-files/backup.ts';
 export {
   BROKER_PORT,
   brokerProperties,

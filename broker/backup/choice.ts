@@ -17,6 +17,8 @@ export interface Wish {
 export interface Chosen extends Span {
   /** The last store time that is restored. */
   readonly untilMs: number;
+  /** The cluster's groups that had backups by then, apart from the groups that the wish names. */
+  readonly otherGroups: readonly string[];
 }
 
 /** `all` are the backups of all clusters named `wish.cluster`. Throws a `StoreError`. */
@@ -31,9 +33,14 @@ export function choose(all: readonly Backup[], wish: Wish): Chosen {
   if (span === undefined) {
     throw refusal(`the backups do not cover ${wish.until}, only ${showWindows(backups)}`);
   }
-  const chosen = { ...span, untilMs: untilMs ?? span.top.timeMs };
-  requireWholeSet(all, wish, chosen);
-  return chosen;
+  const named = new Set([wish.group, ...wish.setGroups]);
+  const others = all.filter(({ id, group }) => id === span.base.id && !named.has(group));
+  const existing = [...Map.groupBy(others, ({ group }) => group)].filter(
+    ([, [first]]) => untilMs === undefined || (first?.timeMs ?? 0) <= untilMs,
+  );
+  if (wish.setGroups.length > 0) requireWholeSet(existing, span.base);
+  const otherGroups = existing.map(([group]) => group).sort();
+  return { ...span, untilMs: untilMs ?? span.top.timeMs, otherGroups };
 }
 
 function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backup[] {
@@ -77,16 +84,11 @@ function requireSameLog(backups: readonly Backup[], wish: Wish): void {
 }
 
 /** Throws if the new broker set has fewer groups than the original, and so would lack messages. */
-function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: Chosen): void {
-  if (wish.setGroups.length === 0) return;
+function requireWholeSet(others: readonly [string, Backup[]][], base: Backup): void {
   const setOf = (group: string): string => group.replace(/\d+$/, '');
-  const others = all.filter(
-    ({ id, group }) =>
-      id === base.id && setOf(group) === setOf(base.group) && !wish.setGroups.includes(group),
-  );
-  // Ignore a group whose backups end earlier: it had already been removed from the cluster.
-  const forgotten = [...Map.groupBy(others, ({ group }) => group)]
-    .filter(([, backups]) => wish.until === '' || (backups[0]?.timeMs ?? 0) <= untilMs)
+  // Accept a group whose backups end earlier: it may have been removed from the cluster.
+  const forgotten = others
+    .filter(([group]) => setOf(group) === setOf(base.group))
     .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)
     .map(([group]) => group);
   if (forgotten.length === 0) return;

@@ -88,7 +88,8 @@ test('a restore must name every group that the set had at that time', () => {
   ];
   const wish = { cluster: 'shop', id: '', group: 'main-0', until: new Date(35).toISOString() };
   expect(() => choose(all, { ...wish, setGroups: ['main-0'] })).toThrow('also have main-1. Raise');
-  expect(choose(all, { ...wish, setGroups: ['main-0', 'main-1'] }).top.timeMs).toBe(40);
+  const { otherGroups, top } = choose(all, { ...wish, setGroups: ['main-0', 'main-1'] });
+  expect([top.timeMs, otherGroups]).toEqual([40, ['main-2', 'other-0']]);
 });
 
 test('first backups of the same moment by two brokers are no sign of a lost disk', () => {

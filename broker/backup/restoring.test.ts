@@ -49,6 +49,13 @@ test.each(seeds({ quick: 4, gate: 8, long: 300 }))(
   },
 );
 
+test('a restored broker tells which other groups the backups have', async () => {
+  const { world } = await backedUp();
+  await world.backUp(await world.startAlone([...BACKED_UP, 'brokerName=forgotten']));
+  const copy = await world.startAlone(world.restoring());
+  expect((await world.infoOf(copy)).get('restoreOtherGroups')).toBe('forgotten');
+});
+
 test('topics, offsets, users and waiting messages are as they were at that time', async () => {
   const { world, host } = await backedUp();
   const createUser = (username: string) =>

@@ -30,21 +30,26 @@ import type { Span } from './coverage.ts';
 import { download, isSameLog } from './download.ts';
 import { encryptedBucket } from './encrypted-bucket.ts';
 
+export interface Restored extends Pick<Chosen, 'otherGroups'> {
+  /** The last store time that is restored. */
+  readonly until: string;
+}
+
 /** Does nothing if the store has files: it was restored at an earlier start. */
 export async function restoreAtStart(
   runtime: Runtime,
   config: BrokerConfig,
   open: OpenBucket,
-): Promise<void> {
-  if (isEmpty(runtime, config)) await restoreFromBucket(runtime, config, open);
+): Promise<Restored | undefined> {
+  return isEmpty(runtime, config) ? await restoreFromBucket(runtime, config, open) : undefined;
 }
 
-/** Resolves with the last store time that is restored. If it throws, no store is left on disk. */
+/** On failure, no store is left on disk. */
 export async function restoreFromBucket(
   runtime: Runtime,
   config: BrokerConfig,
   open: OpenBucket,
-): Promise<string> {
+): Promise<Restored> {
   const { restoreCluster: cluster, restoreGroup: group, restoreUntil: until } = config;
   try {
     requireRoom(runtime, config);
@@ -55,9 +60,10 @@ export async function restoreFromBucket(
     const chosen = await chooseIn(bucket, keys, wish);
     await requireFittingOptions(bucket, config, chosen);
     await makeStore(runtime, config, bucket, chosen);
-    const restoredUntil = showTime(chosen.untilMs);
-    runtime.log.info('Restored the store', { cluster, group, until: restoredUntil });
-    return restoredUntil;
+    const restored = { until: showTime(chosen.untilMs), otherGroups: chosen.otherGroups };
+    const otherGroups = restored.otherGroups.join(', ');
+    runtime.log.info('Restored the store', { cluster, group, until: restored.until, otherGroups });
+    return restored;
   } catch (error) {
     if (![BucketError, StoreError, DiskError].some((kind) => error instanceof kind)) throw error;
     const message = `Cannot restore group "${group}": ${(error as Error).message}`;

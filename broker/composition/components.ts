@@ -14,6 +14,7 @@ import { TakenEscapes } from '../acting/escapes.ts';
 import { Statistics } from '../admin/statistics.ts';
 import { totals } from '../admin/totals.ts';
 import { bucketOf, createBackups, type OpenBucket } from '../backup/backups.ts';
+import type { Restored } from '../backup/restoring.ts';
 import { CanaryPulls } from '../canary/canary-pulls.ts';
 import { HeldMemory } from '../clients/held-memory.ts';
 import { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
@@ -66,6 +67,8 @@ export interface PartsOptions extends CorePorts {
   readonly openBucket?: OpenBucket;
   readonly openTierThreads?: OpenTierThreads | undefined;
   readonly version?: string | undefined;
+  /** Set if this process has restored the store. */
+  readonly restored?: Restored | undefined;
 }
 
 export async function openParts(runtime: Runtime, config: BrokerConfig, options: PartsOptions) {
@@ -112,6 +115,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       address: addressOf(config),
       mayHaveMoved: wasWrittenElsewhere(store, storeHostOf(config)),
       version: options.version,
+      restored: options.restored,
       bootMs: clock.wallMs(),
       tables,
       group,

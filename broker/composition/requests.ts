@@ -370,6 +370,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     pop,
     backups: {
       ...(parts.backups && backupInfo(parts.backups)),
+      ...(parts.restored && { restoreOtherGroups: parts.restored.otherGroups.join(';') }),
       ...parts.keyRotation.runtimeInfo,
       ...parts.tiering.runtimeInfo,
     },

@@ -85,8 +85,11 @@ export async function restore(flags: RestoreFlags): Promise<void> {
   const runtime = nodeRuntime();
   const open = () => openBucket(runtime, settings);
   const keys = flags.keys !== undefined && { encryptionKeyPath: resolve(flags.keys) };
-  const restoredUntil = await restoreFromBucket(runtime, { ...config, ...wish, ...keys }, open);
-  print(`${config.storePathRootDir} has the messages of ${group} until ${restoredUntil}.`);
+  const restored = await restoreFromBucket(runtime, { ...config, ...wish, ...keys }, open);
+  print(`${config.storePathRootDir} has the messages of ${group} until ${restored.until}.`);
+  if (restored.otherGroups.length > 0) {
+    print(`The backups of this cluster also have ${restored.otherGroups.join(', ')}.`);
+  }
   if (config.retentionStartsAt !== '') return;
   const now = new Date(runtime.clock.wallMs()).toISOString();
   print(

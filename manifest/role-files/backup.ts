@@ -22,17 +22,26 @@ export function backupProperties({ backup }: BackupSpecs, id: string): Propertie
 
 /** The restore options of the group with this index. They apply until its first broker has started. */
 export function restoreProperties(spec: BrokerSetSpec, index: number): Properties {
-  const { restore, retire } = spec;
+  const { restore } = spec;
   if (restore === undefined) return {};
-  const nameOf = (one: number): string => `${restore.groupPrefix ?? restore.cluster}-${one}`;
   return given({
     ...bucketProperties('restore', restore.s3),
     restoreCluster: restore.cluster,
     restoreId: restore.id,
-    restoreGroup: nameOf(index),
+    restoreGroup: backedUpName(restore, index),
     restoreUntil: restore.until,
-    restoreSetGroups: [...activeGroups(spec), ...retire].map(nameOf).join(';'),
+    restoreSetGroups: restoredGroups(spec).join(';'),
   });
+}
+
+/** The groups in the backups that this set restores, or leaves out on purpose. */
+export function restoredGroups(spec: BrokerSetSpec): string[] {
+  const { restore, retire } = spec;
+  return restore ? [...activeGroups(spec), ...retire].map((it) => backedUpName(restore, it)) : [];
+}
+
+function backedUpName(restore: NonNullable<BackupSpecs['restore']>, index: number): string {
+  return `${restore.groupPrefix ?? restore.cluster}-${index}`;
 }
 
 export function isRestoring(properties: Properties): boolean {

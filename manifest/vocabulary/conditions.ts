@@ -273,6 +273,7 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       Done: 'They have.',
+      Partial: 'They have, but the backups have more groups. The message names these groups.',
       Restoring: 'The first broker of a group is copying its backups.',
       Failed: 'A group cannot be restored; the message says why. Its broker tries again.',
       Skipped: 'A group had volumes already, and goes on with their messages.',

@@ -18,7 +18,13 @@ interface LastBackup {
   readonly gapMs: number | undefined;
 }
 
-export function backupFactsOf(state: ReadonlyMap<string, string>): { backup?: BackupFacts } {
+export interface BucketFacts {
+  readonly backup?: BackupFacts;
+  /** The groups in the backups that are not in this broker's set. Only the restoring process knows. */
+  readonly otherBackedUpGroups?: readonly string[];
+}
+
+export function backupFactsOf(state: ReadonlyMap<string, string>): BucketFacts {
   const timeOf = (key: string): number | undefined => {
     const timeMs = new Date(Number(state.get(key))).getTime();
     return Number.isNaN(timeMs) ? undefined : timeMs;
@@ -34,5 +40,9 @@ export function backupFactsOf(state: ReadonlyMap<string, string>): { backup?: Ba
     dueMs: timeOf('backupDueTimestamp'),
     failure: state.get('backupFailure'),
   };
-  return Object.values(backup).some(Boolean) ? { backup } : {};
+  const otherBackedUpGroups = state.get('restoreOtherGroups')?.split(';').filter(Boolean);
+  return {
+    ...(Object.values(backup).some(Boolean) && { backup }),
+    ...(otherBackedUpGroups && { otherBackedUpGroups }),
+  };
 }

@@ -1,7 +1,7 @@
 /** The arguments and results of the calls in `cluster-access.ts`. */
 import type { SiteGroup, TierFacts } from '../../admin/mod.ts';
 import type { ElectionLoss, LightBacklog } from '../../client/mod.ts';
-import type { BackupFacts } from './backup-facts.ts';
+import type { BucketFacts } from './backup-facts.ts';
 
 /** The addresses of a site's brokers, by group. */
 export type SiteBrokers = ReadonlyMap<string, readonly string[]>;
@@ -23,7 +23,7 @@ export type ChangeAnswer = 'done' | Refused;
 /** `'none'`: the process answered that it has no such thing; undefined: unknown. */
 export type Found<T> = T | 'none' | undefined;
 
-export interface BrokerFacts {
+export interface BrokerFacts extends BucketFacts {
   readonly brokerName: string;
   readonly clusterName: string;
   /** The master has the id 0. */
@@ -41,7 +41,6 @@ export interface BrokerFacts {
   readonly diskUsed: number | undefined;
   readonly bootTimestamp: number;
   readonly pending: PendingMessages;
-  readonly backup?: BackupFacts;
   readonly tier?: TierFacts;
   /** Number of stored messages that the other site lacked when it was promoted; absent if zero. */
   readonly lostMessages?: number;

@@ -26,7 +26,7 @@ export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 
   readonly was: GroupStatus | undefined;
   readonly replicas: ReplicaSet | undefined;
   readonly brokers: readonly (Pick<ObservedUnit, 'name' | 'answers' | 'pod'> & {
-    readonly facts: Pick<BrokerFacts, 'backup'> | undefined;
+    readonly facts: Pick<BrokerFacts, 'backup' | 'otherBackedUpGroups'> | undefined;
   })[];
   /** Absent if the set has neither `backup` nor `restore`. */
   readonly bucket?: GroupBucket;

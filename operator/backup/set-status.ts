@@ -6,6 +6,7 @@ import type {
   GroupStatus,
   StatedCondition,
 } from '../../manifest/mod.ts';
+import type { Condition } from '../kube/mod.ts';
 import { type Group, holdsMessages } from './groups.ts';
 import { summaryOf, worstOf } from './summary.ts';
 
@@ -17,6 +18,8 @@ interface ObservedSet {
   readonly brokerSet: { readonly spec: Pick<BrokerSetSpec, 'backup' | 'restore'> };
   readonly groups: readonly Group[];
   readonly nowMs: number;
+  readonly restoredElsewhere?: readonly string[];
+  readonly conditions?: readonly Condition[];
 }
 
 export function groupBackupStatus(
@@ -35,12 +38,14 @@ export function setBackupStatus({ brokerSet, groups }: ObservedSet): { backup?: 
   return { backup: { ...(id && { id }), ...summaryOf(each) } };
 }
 
-export function backupConditions({ brokerSet, groups, nowMs }: ObservedSet): StatedCondition[] {
+export function backupConditions(set: ObservedSet): StatedCondition[] {
+  const { brokerSet, groups, nowMs } = set;
   const { backup, restore } = brokerSet.spec;
   const wanted = groups.filter(({ isWanted }) => isWanted);
   const backedUp =
     backup && worstOf(groups.filter(holdsMessages).map((group) => backedUpOf(group, nowMs)));
-  const restored = restore && (worstOf(wanted.flatMap(restoredOf)) ?? NOTHING_RESTORED);
+  const restored =
+    restore && (worstOf([...wanted.flatMap(restoredOf), ...leftOutOf(set)]) ?? NOTHING_RESTORED);
   return [backedUp, restored].filter((condition) => condition !== undefined);
 }
 
@@ -97,6 +102,21 @@ const NOTHING_RESTORED: StatedCondition<'Restored'> = {
   reason: 'Skipped',
   message: 'none of the present groups began with a backup',
 };
+
+/** Only the processes that restored know what else is in the backups. Later, the last result stays. */
+function leftOutOf(set: ObservedSet): StatedCondition<'Restored'>[] {
+  const partial = { type: 'Restored', status: 'True', reason: 'Partial' } as const;
+  const known = set.groups
+    .flatMap(({ brokers }) => brokers)
+    .find(({ facts }) => facts?.otherBackedUpGroups)?.facts?.otherBackedUpGroups;
+  if (known === undefined) {
+    const before = set.conditions?.find(({ reason }) => reason === partial.reason);
+    return before ? [{ ...partial, message: before.message }] : [];
+  }
+  const names = known.filter((name) => !set.restoredElsewhere?.includes(name)).join(', ');
+  const message = `the backups also have ${names}, which no broker set restored. If these groups were not removed on purpose, their messages are missing`;
+  return names === '' ? [] : [{ ...partial, message }];
+}
 
 function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<'Restored'>[] {
   const type = 'Restored';

@@ -19,6 +19,7 @@ const WORST_FIRST: readonly (ReasonOf<'BackedUp'> | ReasonOf<'Restored'> | Reaso
   'Unknown',
   'Off',
   'Gap',
+  'Partial',
   'Current',
   'Done',
 ];

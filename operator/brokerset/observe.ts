@@ -53,7 +53,7 @@ import {
   type Observed,
   specOf,
 } from './observed.ts';
-import type { LiveBrokerSet } from './other-sets.ts';
+import { type LiveBrokerSet, restoredByOtherSets } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
 import { inheritedGroups, observeSite, queryPeer, queryPeerSite } from './site.ts';
@@ -103,6 +103,9 @@ export async function observe(
     uid: (controllerOf(object) ?? object.metadata).uid,
     groups: await queryLeftoverUsers({ groups, otherGroups }, queried),
     otherGroups,
+    ...(brokerSet.spec.restore && {
+      restoredElsewhere: restoredByOtherSets(object, brokerSet, context.caches),
+    }),
     nowMs: context.clock.wallMs(),
     version: context.version,
     nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),

@@ -139,6 +139,8 @@ export interface Observed {
   readonly groups: readonly ObservedGroup[];
   /** Queried only while the set scales. */
   readonly otherGroups: readonly OtherGroup[];
+  /** With `restore`: the groups in the backups that the cluster's other sets restore. */
+  readonly restoredElsewhere?: readonly string[];
   /** Whether the storage class lets volumes grow. */
   readonly isExpandable: boolean | undefined;
   readonly conditions: readonly Condition[];

@@ -8,6 +8,7 @@ import {
   type BrokerSetStatus,
   clusterName,
   readObject,
+  restoredGroups,
 } from '../../manifest/mod.ts';
 import { type Caches, type KubeObject, resources } from '../kube/mod.ts';
 
@@ -29,6 +30,14 @@ export function otherSetsOf(
       const read = readObject('BrokerSet', other);
       return 'manifest' in read && isSameCluster(read.manifest, brokerSet);
     });
+}
+
+/** The groups in the backups that the cluster's other sets restore. */
+export function restoredByOtherSets(...own: Parameters<typeof otherSetsOf>): string[] {
+  return otherSetsOf(...own).flatMap((other) => {
+    const read = readObject('BrokerSet', other);
+    return 'manifest' in read ? restoredGroups(read.manifest.spec) : [];
+  });
 }
 
 function isSameCluster(one: BrokerSet, other: BrokerSet): boolean {

@@ -1,0 +1,179 @@
+/** Creates the parts that deliver messages later, and runs them while the broker is the master. */
+
+import { type MetricsRegistry, meter, showInternalErrors } from '../../metrics/mod.ts';
+import { bufferBytesMaxOf, refusalsOf } from '../../remoting/mod.ts';
+import { formatAddress, type Runtime } from '../../runtime/mod.ts';
+import { MessageStore } from '../../store/mod.ts';
+import { MetricExport } from '../../telemetry/mod.ts';
+import { TakenEscapes } from '../acting/escapes.ts';
+import { Statistics } from '../admin/statistics.ts';
+import { totals } from '../admin/totals.ts';
+import { bucketOf, createBackups, type OpenBucket } from '../backup/backups.ts';
+import type { Restored } from '../backup/restoring.ts';
+import { CanaryPulls } from '../canary/canary-pulls.ts';
+import { HeldMemory } from '../clients/held-memory.ts';
+import { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
+import { type BrokerConfig, hasElections } from '../config.ts';
+import { DelayService } from '../delays/delay-service.ts';
+import { Duplicates } from '../idempotence/duplicates.ts';
+import { StoreCounts } from '../limits/counts.ts';
+import { observeUse, useHandlers } from '../limits/shown-use.ts';
+import { UseSharing } from '../limits/use-sharing.ts';
+import type { LightService } from '../lite/light-service.ts';
+import { LargeBodies } from '../metadata/large-bodies.ts';
+import { type BrokerMeter, brokerMetrics } from '../metrics.ts';
+import { timePulls } from '../monitoring/request-times.ts';
+import { wasWrittenElsewhere } from '../offsets/broker-name-check.ts';
+import { PopService } from '../pop/pop-service.ts';
+import { ColdReads } from '../pulling/cold-reads.ts';
+import { KnownTerms } from '../pulling/known-terms.ts';
+import { LongPolling } from '../pulling/long-polling.ts';
+import type { PullHandlerParts } from '../pulling/pull-request.ts';
+import { ZoneReads } from '../pulling/zone-reads.ts';
+import { AddedProperties } from '../sending/added-properties.ts';
+import { BornHosts } from '../sending/born-hosts.ts';
+import type { SendingParts } from '../sending/parts.ts';
+import { UniqueKeys } from '../sending/unique-keys.ts';
+import { LateMessages } from '../static-topics/late-messages.ts';
+import { NamedMessages } from '../storing/named-messages.ts';
+import { storeOptions } from '../storing/store-options.ts';
+import { type OpenTierThreads, Tiering } from '../tier/tiering.ts';
+import { Transactions } from '../transactions/transactions.ts';
+import { KeyRotation } from '../users/key-rotation.ts';
+import { UserSharing } from '../users/user-sharing.ts';
+import {
+  addressOf,
+  type Base,
+  type Core,
+  type CorePorts,
+  createCore,
+  sourceOf,
+  storeHostOf,
+} from './core.ts';
+import { openLight } from './light-queues.ts';
+
+export type Delivery = ReturnType<typeof createDelivery>;
+
+export function createDelivery(base: Base, core: Core) {
+  const { runtime, config, store, metrics, heldMemory, escaped, schedule } = base;
+  const { clock, log, internalErrors, random } = runtime;
+  const { timers, delivered, otherBrokers } = core;
+  const { topics, mappings, groups, offsets, orders, timerCounts } = core.tables;
+  const { delays: progress, delayTopic } = core.tables;
+  const { admission, intake, sent } = core.storing;
+  return {
+    timers,
+    delayService: new DelayService({
+      clock,
+      log,
+      internalErrors,
+      store,
+      topics,
+      intake,
+      sent,
+      delayTopic,
+      progress,
+      escaped,
+    }),
+    transactions: createTransactions(base, core),
+    lateMessages: new LateMessages({
+      clock,
+      log,
+      internalErrors,
+      topics,
+      mappings,
+      otherBrokers,
+      offsets,
+      store,
+    }),
+    pop: new PopService({
+      role: core.group.role,
+      clock,
+      log,
+      internalErrors,
+      random,
+      config,
+      host: storeHostOf(config),
+      store,
+      intake,
+      topics,
+      groups,
+      canaries: core.clients.canaries,
+      offsets,
+      offsetLimit: core.tables.offsetLimit,
+      diskShares: core.tables.diskShares,
+      retryOwners: core.tables.retryOwners,
+      quotas: core.tables.receiveQuotas,
+      heldMemory,
+      orders,
+      timers,
+      timerCounts,
+      metrics,
+      admission,
+      delivered,
+      logTables: core.logTables,
+      schedule,
+    }),
+  };
+}
+
+function createTransactions(base: Base, core: Core): Transactions {
+  const { runtime, config, store, metrics, noteRefusal, escaped } = base;
+  const { clock, log, internalErrors, random } = runtime;
+  const { topics, offsets, delayTopic, timerTopic } = core.tables;
+  const { answer, intake } = core.storing;
+  return new Transactions({
+    clock,
+    log,
+    internalErrors,
+    random,
+    config,
+    store,
+    topics,
+    offsets,
+    producers: core.clients.producers,
+    logTables: core.logTables,
+    schedule: base.schedule,
+    intake,
+    delayTopic,
+    timerTopic,
+    answer,
+    metrics,
+    memoryBytes: runtime.disk.memoryBytes,
+    diskShares: core.tables.diskShares,
+    requireShare: core.tables.requireShare,
+    noteRefusal,
+    host: storeHostOf(config),
+    escaped,
+  });
+}
+
+/**
+ * Makes the store keep the log files that delayed messages, timed messages and replicas still need.
+ * Tables that delay answers register themselves.
+ */
+export function keepLogFor(
+  store: MessageStore,
+  { group, logTables }: Core,
+  delivery: Delivery,
+): void {
+  logTables.add('delayed messages', delivery.delayService);
+  if (delivery.timers !== undefined) logTables.add('timed messages', delivery.timers);
+  store.keepFor({ name: 'replicas', neededFrom: () => group.replication.replicas.neededFrom() });
+}
+
+/**
+ * These services start in this order and stop in reverse order: all need the tables of the journal, and
+ * POP reads the state of the timers.
+ */
+export function runWithRole(core: Core, delivery: Delivery): void {
+  const { role, replication } = core.group;
+  const { groupLocks } = core.tables;
+  role.whileMaster(core.journal.masterSide);
+  role.whileMaster(core.lostOffsets);
+  role.whileSlave({ start: () => groupLocks?.pause(), stop: () => groupLocks?.resume() });
+  const { delayService, timers, transactions, lateMessages, pop } = delivery;
+  const services = [replication.replicas, delayService, timers, transactions, lateMessages, pop];
+  for (const service of services) if (service !== undefined) role.whileMaster(service);
+  role.whileSlave(replication.follower);
+}

@@ -98,7 +98,7 @@ const leftOut = byForm({
     'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',
     'test/kubernetes/with-api-server/cluster-{alerts,changes,monitoring,renewal,turns}.test.ts',
     'test/kubernetes/with-api-server/operator-{neighbours,outage,unlucky}.test.ts',
-    'test/kubernetes/with-nodes/!(charts|outside|replicated-group).test.ts',
+    'test/kubernetes/with-nodes/!(backup|charts|outside|replicated-group|upgrade).test.ts',
   ],
   long: [],
 });

@@ -41,9 +41,9 @@ export class Trials {
   async measureMemory(): Promise<void> {
     const { controllers, dashboard, nameServers, simulation } = this.fleet;
     const kinds = { dashboard: [dashboard], controller: controllers, 'name server': nameServers };
-    const measure = async (): Promise<number> => {
+    const measure = async (waitMs = 1): Promise<number> => {
       // Events that wait for an ended process hold its memory until they have had their turn.
-      await simulation.run(1);
+      await simulation.run(waitMs);
       simulation.forgetEndedProcesses();
       return usedBufferBytes() + memoryUsage().heapUsed;
     };
@@ -52,7 +52,9 @@ export class Trials {
     for (const [kind, servers] of Object.entries(kinds)) {
       // After a power cut, the peers notice nothing, and so free nothing.
       for (const server of servers) server.end('crash');
-      const after = await measure();
+      let after = await measure();
+      // A busy server has events waiting for longer.
+      if (!servers.every(({ isFreed }) => isFreed)) after = await measure(REST_MS);
       const freed = servers.every(({ isFreed }) => isFreed) ? before - after : Number.NaN;
       this.#report(`MiB of objects and buffers: ${kind}`, freed / servers.length / MIB);
       before = after;

@@ -7,20 +7,20 @@ import type { KnownUser } from './roles.ts';
 const LISTS = ['HEART_BEAT', 'LOCK_BATCH_MQ', 'UNLOCK_BATCH_MQ', 'BATCH_ACK_MESSAGE'] as const;
 const LIST_BYTES_MAX = 256 * 1024;
 
-/** Undefined for `Super` users, and for users without a tenant until any tenant has been active. */
 export function findAccount(
   shares: FairShares,
   user: KnownUser | undefined,
 ): TimeAccount | undefined {
   if (user === undefined) return shares.refused;
+  // Users without a tenant need no account until some tenant has been active on this server.
   if (user.bounds === undefined && shares.tenants.size === 0) return undefined;
   return user.userType === 'Super' ? undefined : shares.activate(user.bounds);
 }
 
 /**
- * Refuses a tenant's request whose list is too large. This runs before the access check, which also
- * decodes the list. So `named` is not verified yet, and an unknown user is treated like a tenant's
- * user.
+ * Refuses a tenant's request if its list is too large. This must run before the access check, because
+ * that check decodes the list. So `named`, the user that the request names, is not authenticated yet.
+ * An unknown user is treated like a user of a tenant.
  */
 export function findListRefusal(
   shares: FairShares,

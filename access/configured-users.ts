@@ -1,7 +1,7 @@
 /**
- * The two users that the options of a server name: the administrator, and the user with which servers
- * call each other. An identity for each role is derived from the second user. Users in files are read
- * again while the server runs.
+ * The two users that are defined by a server's options: the administrator, and the servers' own user,
+ * with which servers call each other. Each server role has an identity derived from the servers' user.
+ * If a user is defined in files, the server rereads these files while it runs.
  */
 import {
   type Credentials,
@@ -81,8 +81,8 @@ export class ConfiguredUsers {
         'otherSecretKey',
       ]);
     this.#users = new Map();
-    // Requests may not change a user that comes from files. A stored copy of the user would keep an old
-    // password valid.
+    // Requests must not change a user that is defined in files. The change would store a copy of the
+    // user, and that copy would keep the old password valid after the files have changed.
     this.#add(admin, settings.adminUserPath === '' ? {} : { fixedBy: 'adminUserPath' });
     const fixedBy = settings.serverUserPath
       ? 'serverUserPath'
@@ -105,7 +105,6 @@ export class ConfiguredUsers {
     this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
   }
 
-  /** Reads a user's files twice. If they differ, reads again, so that two versions are not mixed. */
   #read(folder: string): Account | undefined {
     if (folder === '') return undefined;
     const { disk } = this.#machine;
@@ -113,6 +112,8 @@ export class ConfiguredUsers {
       FILES.map((name) => `${folder}/${name}`).map((path) =>
         disk.exists(path) ? readText(disk, path).replace(/\r?\n$/, '') : '',
       );
+    // The files may be replaced during a read, which would mix old and new values. So read them twice,
+    // and a third time if the two results differ.
     const [first, second] = [readAll(), readAll()];
     const account = first.every((text, at) => text === second[at]) ? second : readAll();
     if (account[0] && account[1]) return account;

@@ -1,4 +1,4 @@
-/** Counts the connections on one server, for tenants and for users with a connection quota. */
+/** Enforces the connection limits of tenants and users. Each server counts only its own connections. */
 import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import { Failure } from '../protocol/mod.ts';
 import type { Clock, Facts } from '../runtime/mod.ts';
@@ -8,8 +8,9 @@ export interface CountedConnection {
 }
 
 /**
- * Minimum time between searches for closed connections, so that a flood of refusals is cheap. One extra
- * search runs when a quota becomes full, because a client may open a new connection for each request.
+ * Minimum time between searches for closed connections, so that a flood of refusals is cheap. When a
+ * quota becomes full, the next search runs at once, because many of the counted connections may already
+ * be closed: some clients open a new connection for each request.
  */
 const SWEEP_MS = 100;
 /** Users and tenants without an open connection are forgotten at this interval. */
@@ -46,7 +47,6 @@ export class ConnectionQuota {
     return this.#findFull(name, user, connection) === undefined;
   }
 
-  /** Like `admits`, but returns a `Failure` if the connection is over the quota. */
   check(name: string, user: User, connection: CountedConnection): Failure | undefined {
     const full = this.#findFull(name, user, connection);
     if (full === undefined) return undefined;

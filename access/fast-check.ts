@@ -56,7 +56,8 @@ export class FastCheck {
   #layout = 0;
   #namesPerson = false;
   #tokenIndex = -1;
-  /** The last decision. The next four fields are its inputs; a changed user is a new object. */
+  // The cached last decision, which is valid while the next four fields stay the same. Comparing users
+  // by identity is enough, because a change to a user creates a new object.
   #isPermitted = false;
   readonly #values: (string | undefined)[];
   #signer: StoredUser | undefined;
@@ -75,7 +76,7 @@ export class FastCheck {
     this.#values = this.#keys.map(() => undefined);
   }
 
-  /** `verifiedKey`: a key with which this frame is known to be signed. It may belong to any user. */
+  /** If `verifiedKey` is set, the frame is signed with it. It may be the key of a different user. */
   allows(scan: HeaderScan, buffer: Buffer, signIn: SignIn, verifiedKey?: SigningKey): boolean {
     if (!this.#readValues(scan, buffer)) return false;
     const { findUser } = this.#parts;
@@ -114,7 +115,6 @@ export class FastCheck {
     return this.#values[CLIENT] ?? this.signerName;
   }
 
-  /** Whether the user has a quota, or belongs to a tenant. */
   get hasQuota(): boolean {
     const user = this.#client ?? this.#signer;
     return (this.#signer?.quota ?? user?.quota ?? user?.tenant) !== undefined;
@@ -155,8 +155,9 @@ export class FastCheck {
   }
 
   /**
-   * False if the user must wait after failed sign-ins, or sends a token. The full guard handles these
-   * cases, because a guesser could otherwise disconnect before its failure is counted.
+   * False if the user must wait after failed sign-ins, or sends a token. `RemotingGuard` must handle
+   * these cases. If the fast path checked the signature, an attacker could try a password and
+   * disconnect before the failure is counted.
    */
   #mayTrySignature({ tokenSubject }: StoredUser, signIn: SignIn): boolean {
     if (signIn.userName === this.signerName) return true;

@@ -1,6 +1,6 @@
 /**
- * Decides whether a caller may make a request: first who it is, then what it may do. It knows no
- * protocol, so that remoting and gRPC get the same decisions.
+ * Decides whether a caller may make a request: it authenticates the caller, then checks its rights. The
+ * code is independent of the protocol, so that remoting and gRPC get the same decisions.
  */
 
 import type { StoredUser } from '../protocol/bodies/mod.ts';
@@ -34,7 +34,7 @@ export interface Attempt {
   readonly isChange: boolean;
   /** If true, a failed check refuses the request even if `accessLogOnly` is set. */
   readonly isAlwaysChecked?: boolean;
-  /** What the request changes, unless it is a topic or group: a user, a broker or a key. */
+  /** For the audit log: the user, broker or key that the request changes. Not a topic or group. */
   readonly subject?: string | undefined;
 }
 
@@ -50,7 +50,7 @@ const OF_TENANT_ADMINS = {
 };
 const compiled = new WeakMap<StoredUser, readonly Rule[]>();
 
-/** The longest time that a long poll may wait. Rights are checked only when a request arrives. */
+/** Limits the wait of a long poll, because its rights are checked only once, when it arrives. */
 export function waitMsMaxOf({ authenticationEnabled }: AccessSettings): number {
   return authenticationEnabled ? 30_000 : Number.POSITIVE_INFINITY;
 }
@@ -115,7 +115,6 @@ export class Guard {
     return authorizationEnabled && !accessLogOnly && !this.#unauthorized.has(listedAs);
   }
 
-  /** Whether the rules of an authenticated user allow all the `needs`. */
   permits(user: StoredUser, needs: readonly Need[], host: string): boolean {
     if (user.userStatus !== 'enable') return false;
     if (user.userType === 'Super' || !this.#settings.authorizationEnabled) return true;
@@ -178,7 +177,6 @@ export function isEverPermitted(user: StoredUser | undefined, need: Need): boole
   return open !== undefined && findRule(rules, open, '')?.isAllowed === true;
 }
 
-/** The rule that allows or denies `need` for the user. If there is no rule, the need is denied. */
 export function findRuleOf(user: KnownUser, need: Need, host: string): Rule | undefined {
   const open = openPartOf(user, need);
   return open && findRule(compiledRulesOf(user), open, host);
@@ -188,7 +186,7 @@ function openPartOf({ bounds, tenant }: KnownUser, need: Need): Need | undefined
   return tenant === undefined ? need : withinTenant(bounds, need);
 }
 
-/** Why no rule could allow the need; undefined if a rule could. */
+/** Returns a reason if the need is outside the user's tenant, so that no rule could allow it. */
 export function whyNoRule(user: KnownUser | undefined, need: Need): string | undefined {
   if (user === undefined || openPartOf(user, need)) return undefined;
   const expected = user.bounds ? describeBounds(user.bounds) : 'there is no such tenant';

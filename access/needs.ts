@@ -1,7 +1,7 @@
 /**
- * The permissions that a remoting request needs. The request's row in the table of requests lists
- * actions. They are needed on each topic and group in the header, or on the cluster if the header names
- * none. The table in this file adds the names from the request's body or from a stored message.
+ * Computes the permissions that a remoting request needs. The request's row in the table of requests
+ * lists the actions. The caller needs them on each topic and group in the header, or on the cluster if
+ * the header names none. `moreNames` adds the names from the body or from a stored message.
  */
 import {
   assignmentRequest,
@@ -39,7 +39,7 @@ import {
 } from '../protocol/mod.ts';
 import type { Need } from './rules.ts';
 
-/** Several groups may fit the name of a retry topic. Only a broker knows which group owns the topic. */
+/** A retry topic's name can match several groups. Only a broker knows which of them owns the topic. */
 export interface RetryOwnersPort {
   of(retries: string): readonly string[];
   mayUse(retries: string, group: string): boolean;
@@ -63,7 +63,7 @@ interface Names {
   readonly groups?: readonly (string | undefined)[];
   /** The topic of the stored message at the offset that the request gives. */
   readonly storedTopic?: string | undefined;
-  /** Topics that the request does not act on, but that the groups in the request will expose. */
+  /** The parent topics to which the request binds groups. The groups will expose these topics. */
   readonly shownTopics?: readonly (string | undefined)[];
 }
 
@@ -77,7 +77,7 @@ const offsetInHeader = ({ fields }: Command): number => Number(fields['offset'])
 const offsetInId = ({ fields }: Command): number =>
   parseOffsetMessageId(fields['msgId'] ?? '').logOffset;
 
-/** Finds the topic of a message that may be on disk. If there is none, `otherwise` is used. */
+/** Finds the topic of the message at an offset. If there is no such message, calls `otherwise`. */
 const loadedAt =
   (offsetOf: (command: Command) => number, otherwise?: (command: Command) => Names): FindNames =>
   (command, { loadedTopicAt, topicAt }) => {
@@ -129,7 +129,7 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     groups: groupDeletions.decode(body).groupNameList,
   }),
   VIEW_MESSAGE_BY_ID: loadedAt(offsetInHeader),
-  // A message of a compacted topic may have left the log. Then the header gives its topic.
+  // In a compacted topic, the message may no longer be in the log. Then use the topic in the header.
   CONSUMER_SEND_MSG_BACK: loadedAt(offsetInHeader, ({ fields }) => ({
     topics: [fields['originTopic']],
   })),
@@ -189,7 +189,7 @@ export function needsOf(
   ];
 }
 
-/** Whether the request only reads, in the group that all tools share. A committing pull does not. */
+/** Whether this is a read-only request in `TOOLS_GROUP`. A pull that commits an offset is not. */
 export function isReadOfTool(
   name: string,
   group: string | undefined,
@@ -208,8 +208,9 @@ export function resourceKeysOf(name: string, { request }: RequestRow): string[] 
 }
 
 /**
- * The need for a topic. A retry topic needs a right on its group, whose consumers may also send to the
- * topic. The queue of a lite topic needs a right on the parent topic.
+ * Returns the need for accessing a topic. A retry topic needs a right on its group instead. There,
+ * `sub` also allows sending, because consumers send to their retry topic. The queue of a lite topic
+ * needs a right on the parent topic.
  */
 export function topicNeed(topic: string, actions: readonly Action[]): Need {
   if (!isRetryTopic(topic)) {
@@ -285,8 +286,9 @@ function ownedTopic(topic: string, groups: ReadonlySet<string>, context: NeedCon
 }
 
 /**
- * A POP retry topic in the first format, `%RETRY%group_topic`, looks like the retry topic of another
- * group. In a request of its own group, it counts as the topic that was popped.
+ * Returns the original topic of a POP retry topic, if the request names the group that owns it. The
+ * first name format, `%RETRY%group_topic`, is ambiguous: `%RETRY%a_b` may belong to group `a` and topic
+ * `b`, or to group `a_b`. If the request names group `a`, the result is `b`.
  */
 function poppedTopic(
   topic: string,

@@ -24,7 +24,7 @@ const NEEDS_MAX = 100;
 
 /**
  * Builds the header field, in ASCII. `allowed` maps actions, such as `Get,List`, to their resources.
- * The person may manage users and grants only in the tenant `administered`.
+ * `administered` is the only tenant whose users and grants the person may manage.
  */
 export function formatPerson(
   name: string,
@@ -71,9 +71,10 @@ export function findUnmetNeed({ rules }: NamedPerson, needs: readonly Need[]): N
 }
 
 /**
- * The actions that a person needs for a request. Everybody may view the cluster, but only an admin may
- * view users. `Get` is enough to view a queue. `Sub` is enough to move offsets, so that a granted topic
- * needs no `Update`.
+ * The actions that a person needs for a request. They differ from a user's actions in three cases:
+ * - Viewing users needs an admin's `Update`, because every person has `Get` on the cluster.
+ * - Moving offsets needs only `Sub`, so that it also works on a topic granted by another tenant.
+ * - Viewing the messages of a queue needs only `Get`.
  */
 export function actionsOfPerson(
   request: string,

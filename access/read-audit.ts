@@ -1,8 +1,7 @@
 /**
- * Limits the number of audit records about who has read which messages, but leaves out no read. In each
- * period, a reader's first reads get one record each. Later reads get one summary for each topic, with
- * ranges that contain all offsets read. Callers must pass only authenticated readers and existing
- * topics.
+ * Keeps the audit log of message reads small, but still covers every read. In each period, a reader's
+ * first `SINGLE_READS_MAX` reads get one record each. Its later reads get one summary for each topic,
+ * with ranges that contain all offsets read. Pass only authenticated readers and existing topics.
  */
 import type { Clock, Timer } from '../runtime/mod.ts';
 

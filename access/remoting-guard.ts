@@ -1,4 +1,4 @@
-/** Checks remoting requests by their rows in the tables of requests. */
+/** Checks access for remoting requests. A request's row in the table of requests says what it needs. */
 
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
@@ -57,7 +57,7 @@ type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row
 export type FindUser = (name: string) => StoredUser | undefined;
 
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
-/** The tenant of each request, saved by the check. The user may change before the handler runs. */
+/** The check saves each request's tenant here, because the user may change before the handler runs. */
 const administered = new WeakMap<Command, string>();
 
 /** For a request with `isForTenants`: the tenant to which its handler is restricted, if any. */
@@ -122,7 +122,7 @@ export class RemotingGuard {
     return this.checkClient(command, connection.remote, findUser(userName));
   }
 
-  /** Like `check`, for the client that a proxy has verified and names. */
+  /** Like `check`, but for a forwarded request: checks the client that the proxy has authenticated. */
   checkClient(
     command: Command,
     remote: Address,
@@ -190,8 +190,8 @@ export class RemotingGuard {
       needs,
       person: this.#findPerson(known, command),
       isChange,
-      // Checked even with `accessLogOnly`: a password that a stranger adds or reads would stay valid
-      // once access is enforced.
+      // These requests are checked even with `accessLogOnly`. Otherwise anybody could add or read a
+      // password now, and still use it later when access is enforced.
       isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request.startsWith('COPY_'),
       subject: isChange ? subjectOf(command) : undefined,
     });
@@ -212,7 +212,7 @@ function whyReconnect(command: Command, signIn: SignIn): Failure | undefined {
   return new Failure('GoAway', 'The certificate of this connection expires soon: connect again');
 }
 
-/** Saves the request's tenant. Returns whether the user (not a named person) administers a tenant. */
+/** Saves the request's tenant. Returns whether `user` is a tenant admin; a person does not count. */
 function noteAdministered(command: Command, user: StoredUser | undefined): boolean {
   const tenant = user?.tenant ?? findTenantOfPerson(command.fields[PERSON]);
   if (tenant !== undefined) administered.set(command, tenant);

@@ -1,11 +1,11 @@
-/** What the servers' own users may do. They are Super users, except for what is stated here. */
+/** Servers sign in as `Super` users. This file lists the exceptions to the rights of such users. */
 import type { StoredUser, TenantInfo } from '../protocol/bodies/mod.ts';
 import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts';
 
 export interface KnownUser extends StoredUser {
   /** Set only for the servers' own user (`any`) and for the role identities derived from that user. */
   readonly role?: ServerRole | 'any';
-  /** The option that defines the user, if no request may change it. */
+  /** Set if requests must not change this user. The value is the option that defines the user. */
   readonly fixedBy?: string;
   /** The user's tenant. If this server does not know the tenant yet, the user has no access. */
   readonly bounds?: TenantInfo | undefined;
@@ -37,7 +37,7 @@ export function hasRole(user: KnownUser | undefined, role: ServerRole): boolean 
   return user?.role === role || user?.role === 'any';
 }
 
-/** Proxies check the signatures of clients, and the operator copies users to new broker groups. */
+/** Proxies need passwords to check signatures. The operator copies them to new broker groups. */
 export function mayReadPasswords({ role }: KnownUser): boolean {
   return role === 'any' || role === 'proxy' || role === 'operator';
 }

@@ -1,6 +1,6 @@
 /**
- * Access rules, and which of them decides a request. The order is RocketMQ's, except that a denial
- * wins a tie, and that an internal topic is covered only by a rule with its exact name.
+ * Parses access rules, and finds the rule that decides a request. It works as in RocketMQ, except that
+ * a denial wins a tie, and that only a rule with the exact name covers an internal topic.
  */
 import type { Policy, PolicyEntry } from '../protocol/bodies/mod.ts';
 import {
@@ -32,13 +32,13 @@ export interface Need {
   readonly type: (typeof TYPES)[number];
   readonly name: string;
   readonly actions: readonly Action[];
-  /** The request has only the offset of a message, so a refusal must not reveal the topic's name. */
+  /** The request names a message only by its offset, so a refusal must not reveal the topic's name. */
   readonly isUnnamed?: boolean;
   /** The request names a retry topic of this group. */
   readonly isForRetries?: boolean;
   /** The request only reads, as a member of `TOOLS_GROUP`. */
   readonly isReadOfTool?: boolean;
-  /** Users of a tenant have no right on the cluster, so for them these needs replace this need. */
+  /** The needs to check instead for users of a tenant, who never have a right on the cluster. */
   readonly ofTenants?: readonly Need[];
 }
 
@@ -110,7 +110,7 @@ export function resourceOf(text: string): string {
   return type === undefined ? '*' : `${type}:${name}${isPrefix ? '*' : ''}`;
 }
 
-/** The choice that `text` names, in upper or lower case. Throws a `Failure`. */
+/** Returns the choice that equals `text`, ignoring case. Throws a `Failure`. */
 export function choose<T extends string>(what: string, text: string, choices: readonly T[]): T {
   const choice = choices.find((one) => one.toLowerCase() === text.trim().toLowerCase());
   return choice ?? refuse(what, text, `one of ${choices.join(', ')}`);

@@ -1,4 +1,4 @@
-/** What the access options of a server mean. `config/access-options.ts` has checked their form. */
+/** Interprets the access options of a server. `config/access-options.ts` has already validated them. */
 import type { Address } from '../runtime/mod.ts';
 import { isInRanges, parseRange } from './address-range.ts';
 

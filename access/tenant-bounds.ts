@@ -1,6 +1,6 @@
 /**
- * What the users of a tenant can access at most, whatever their rules say: topics and groups that start
- * with a prefix of the tenant, and topics that were granted to the tenant. The functions are pure.
+ * The limits of a tenant. Whatever their rules say, its users can access only topics and groups that
+ * start with one of its prefixes, and topics that were granted to it. The functions are pure.
  */
 import type { PolicyEntry, TenantInfo } from '../protocol/bodies/mod.ts';
 import { type Action, isSystemGroup, isSystemTopic } from '../protocol/mod.ts';
@@ -10,14 +10,15 @@ export type TenantBounds = Pick<TenantInfo, 'name' | 'prefixes' | 'received'>;
 
 export const GRANT_ACTIONS = ['Pub', 'Sub', 'Get'] as const;
 
-/** Prefixes of retry topics, dead-letter topics and light queues. The rest decides the tenant. */
+/** Prefixes of retry topics, dead-letter topics and light queues. What follows decides the tenant. */
 const MARKS = /^(%RETRY%|%DLQ%)?(%LMQ%\$?)?/;
 const OF_REPLIES = /^[^%]*_REPLY_TOPIC$/;
 
 /**
- * Requests that need no right on a topic that is or was granted to the tenant. A client names all its
- * topics in these requests, or does not start if one of them fails. If they needed a right, a topic's
- * owner could stop the whole client by revoking the grant. These requests carry no message.
+ * In these requests, a tenant needs no right on a topic that is granted to it, or was granted earlier.
+ * A client lists all its topics in one such request, or does not start if one request fails. So if a
+ * right were needed, a topic's owner could stop the whole client by revoking the grant. The exemption
+ * is safe, because these requests carry no message.
  */
 const FOR_WHOLE_CLIENT: ReadonlySet<string> = new Set([
   'HEART_BEAT',
@@ -71,7 +72,7 @@ export function startsOfNames(
   return prefixes.flatMap((prefix) => marks.map((mark) => mark + prefix));
 }
 
-/** The need, reduced to the actions that are open to the tenant; undefined if no action is open. */
+/** Removes the actions that the tenant may not perform from the need; undefined if none is left. */
 export function withinTenant(tenant: TenantBounds | undefined, need: Need): Need | undefined {
   if (tenant === undefined || (need.type !== 'Topic' && need.type !== 'Group')) return undefined;
   if (ownsName(tenant, need.name)) return need;

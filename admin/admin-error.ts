@@ -41,7 +41,7 @@ export type AdminErrorCode =
   | 'TransactionNotOpen'
   /** The network failed, so it is not known whether a dead letter was resent. */
   | 'ResendUnconfirmed'
-  /** A broker has no message index, so a later resend could not skip dead letters already resent. */
+  /** A broker has no message index, so a later resend could not tell which letters were resent. */
   | 'ResendNotIndexed';
 
 export interface AdminErrorOptions extends ErrorOptions {

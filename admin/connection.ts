@@ -1,8 +1,7 @@
 /**
  * The clients that operations use to reach one cluster. Operations that read or change the cluster take
  * a connection as their first argument. A connection caches no answers, so it may stay open and serve
- * many operations at once. It returns message bodies as stored, possibly compressed: see
- * `withPlainBody`.
+ * many operations at once. It does not decompress message bodies: see `withPlainBody`.
  *
  * An operation that destroys or moves something has two steps: `preview…` changes nothing and returns
  * plain data, and `apply…` takes that data. A preview may hold addresses that `apply…` connects to. So
@@ -42,7 +41,7 @@ export interface Connection {
   /** Like `direct`, on separate connections, for calls that carry messages or wait for clients. */
   readonly inspector: DirectAdmin;
   readonly search: MessageSearch;
-  /** Reads whole tables of one server, on connections that short calls do not share. */
+  /** Reads whole tables of one server. It has its own connections, so it does not delay short calls. */
   readonly survey: SurveyClient;
   /**
    * Receives the current step of a long operation, such as `Reading orders`. To follow a single

@@ -1,7 +1,6 @@
 /**
  * Ends a client's open calls or connections when its token or certificate expires, unless the client
- * has presented a newer token or certificate for the same user. Closed entries are dropped within
- * `SWEEP_MS_MAX`.
+ * has presented a newer one for the same user. Closed ones are forgotten within `SWEEP_MS_MAX`.
  */
 import type { Clock } from '../../runtime/mod.ts';
 

@@ -2,8 +2,8 @@
  * Computes how long the next sign-in of a user from an address must wait. Each failure adds to a "debt"
  * in milliseconds, which shrinks with time. Servers and the dashboard use different rates.
  *
- * Bound: all pairs of address and name are hashed to `COUNTERS` debts. A salt hides which pairs
- * collide.
+ * Bound: each pair of address and user name is hashed to one of `COUNTERS` debts. The hash is salted,
+ * so that an attacker cannot tell which pairs share a debt.
  */
 import { createHash } from 'node:crypto';
 import { findIp } from '../../protocol/mod.ts';

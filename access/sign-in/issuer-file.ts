@@ -1,4 +1,4 @@
-/** The formats of the file of issuers, and of a set of keys. Errors never quote a file. */
+/** Parses the file that lists token issuers, and key sets. Errors never quote a file's content. */
 import { Failure } from '../../protocol/mod.ts';
 
 /** Public keys as in RFC 7517. */

@@ -1,8 +1,9 @@
 /**
  * One issuer of tokens and its current keys. If the keys cannot be read, the previous keys stay valid.
  *
- * Bound: anybody can send a token with an unknown key, so keys are read at most once in `PAUSE_MS`.
- * Such a token waits for the next read. Otherwise an attacker could keep a new key from being loaded.
+ * Bound: a token with an unknown key makes the server reread the keys. Anybody can send such a token,
+ * so the keys are read at most once in `PAUSE_MS`. During the pause, the token waits for the next read.
+ * If it were refused instead, an attacker's tokens could keep a valid new key from being loaded.
  */
 import type * as Jose from 'jose';
 import { Failure } from '../../protocol/mod.ts';
@@ -44,7 +45,7 @@ export class Issuer {
   #keySet: ReturnType<typeof Jose.createLocalJWKSet> | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
   #reading: Promise<void> | undefined;
-  /** True if the keys are old, because no token has come for a long time. Tokens wait for new keys. */
+  /** True if the keys were not refreshed during a long idle time. `verify` then waits for new keys. */
   #isStale = false;
 
   /** `onChange` is called when earlier results of `verify` become invalid. */

@@ -1,14 +1,14 @@
 /**
  * A user without a password is stored with a random password that has a special prefix. Older servers
- * treat it as a password that no client knows. If it were empty, they would let anybody sign.
+ * take it for a real password, which no client knows. With an empty password, they would admit anybody.
  */
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 
 const UNUSABLE = /^no-password:[\da-f]{48}$/;
 /**
- * This prefix sorts after every password, even an unreadable one. So if two copies of a user have equal
- * versions, the merge keeps the real password.
+ * When two copies of a user with equal versions are merged, the password that sorts first wins. This
+ * prefix sorts after every password, even an unreadable one, so a placeholder never replaces one.
  */
 const WITHHELD = '\uffffwithheld:';
 
@@ -29,7 +29,6 @@ export function isUsablePassword(password: string): boolean {
   return password !== '' && !UNUSABLE.test(password);
 }
 
-/** The passwords with which the user's requests may be signed. */
 export function passwordsOf(user: StoredUser | undefined): string[] {
   if (user === undefined || !isUsablePassword(user.password)) return [];
   const all = isWithheld(user.password) ? [] : [user.password];

@@ -1,10 +1,9 @@
 /**
  * Authenticates the requests of one connection by a certificate, a token or a signature. A user is
- * always looked up by name, never by subject. So giving your own user the subject of another client
- * does not affect that client.
+ * always looked up by name, never by the subject of a certificate or token. So an attacker cannot
+ * disturb a client by assigning that client's subject to another user.
  *
- * For each request, call `prepare` until it returns undefined, and then call `identify` in the same
- * turn.
+ * For each request, call `prepare` until it returns undefined. Then call `identify` in the same turn.
  */
 import type { StoredUser } from '../../protocol/bodies/mod.ts';
 import {
@@ -18,9 +17,10 @@ import type { FailedSignIns } from './failed-sign-ins.ts';
 import { passwordsOf } from './passwords.ts';
 import { type CheckedToken, TOKEN_LENGTH_MAX, type Tokens } from './tokens.ts';
 
-/** Ten failures cause no wait. A wait comes before the check, so a guesser cannot skip it. */
+// The first ten failures cause no wait. After that, a request waits before its credentials are checked,
+// so an attacker who guesses passwords cannot skip the wait.
 export const SERVER_PACE = { failureMs: 100, freeMs: 1000, debtMsMax: 10_000 };
-/** A proxy's client may wait at the proxy and the broker. Both must fit into its 3 s timeout. */
+/** A request may wait at both a proxy and a broker. The sum must fit into the client's 3 s timeout. */
 const WAIT_MS_MAX = 1000;
 
 export interface Peer {
@@ -81,12 +81,14 @@ export class SignIn {
   #isByToken = false;
   #token: CheckedToken | undefined;
   #tokenBytes: Buffer | undefined;
-  /** A finished wait, which allows one check. Until that check, the sign-in counts as failed. */
+  // Set when a request has finished its wait, which allows one check of credentials. The attempt is
+  // counted as a failure in advance; `takeBack` undoes that after the check.
   #waited: { userName: string; waitMs: number; takeBack: () => void } | undefined;
   /** Until this time, requests that would have to wait are refused, so that they do not pile up. */
   #refusesUntilMs = 0;
   #isUnchecked = false;
-  /** False if the certificate was about to expire when the client connected, so it has no newer one. */
+  // Whether to ask the client to reconnect with a newer certificate. False if the certificate was
+  // already about to expire when the client connected, because then the client has no newer one.
   #mayRenew: boolean;
 
   constructor(parts: SignInParts, peer: Peer) {
@@ -127,7 +129,7 @@ export class SignIn {
     return claim.token && this.#lacksTls ? NO_TLS : stranger;
   }
 
-  /** For the fast path: whether the last sign-in also holds for a request with the token in `buffer`. */
+  /** For the fast path: whether the last sign-in also covers a request whose token is in `buffer`. */
   isStillProved(user: StoredUser, buffer: Buffer, start: number, end: number): boolean {
     if (user !== this.#proved) return false;
     const nowMs = this.#parts.clock.wallMs();
@@ -212,7 +214,7 @@ export class SignIn {
     return reason === undefined ? undefined : { reason, isTold: true };
   }
 
-  /** Returns the time at which the certificate expires, or why it is not accepted. */
+  /** Returns the certificate's expiry time, or the reason for refusing the certificate. */
   #byCertificate({ atMs = this.#parts.clock.wallMs() }: Claim, subject: string): number | Stranger {
     const { names = [], endMs = 0 } = this.peer.tls ?? {};
     if (names.includes(subject)) return atMs < endMs ? endMs : expired('certificate', atMs - endMs);

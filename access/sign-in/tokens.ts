@@ -18,7 +18,7 @@ export interface CheckedToken {
   readonly issuerName: string;
   /** The claims, or a text that says what is wrong with the token. */
   readonly outcome: Claims | string;
-  /** `outcome` is valid only while `Tokens` has this generation, which new issuers or keys change. */
+  /** Each change of issuers or keys starts a new generation, which makes `outcome` invalid. */
   readonly generation: number;
   readonly checkedMs: number;
 }

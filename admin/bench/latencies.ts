@@ -1,4 +1,4 @@
-/** Percentiles of any number of durations, within 2 % and in constant memory. */
+/** Computes percentiles of any number of durations in constant memory, with an error of at most 2 %. */
 
 export interface Percentiles {
   readonly p50Ms: number;

@@ -1,9 +1,9 @@
-/** A message's age for the purpose of retention. It can be less than the time since it was stored. */
+/** Computes the age that decides when a message expires. It can be less than the message's real age. */
 
 export interface Aging {
   /** Periods in which messages did not age: the broker group was stopped, or its clock jumped. */
   readonly pauses: readonly { readonly fromMs: number; readonly toMs: number }[];
-  /** `retentionStartsAt`, or 0. It does not apply to topics that have their own retention time. */
+  /** `retentionStartsAt`, or 0. Aging starts at this time, except in topics that set a retention. */
   readonly startMs: number;
 }
 

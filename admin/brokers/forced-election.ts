@@ -5,7 +5,7 @@ import type { Connection } from '../connection.ts';
 
 export interface ForcedElectionRequest {
   readonly brokerName: string;
-  /** `host:port` of any controller. Name servers do not list a broker group that has no master. */
+  /** `host:port` of any controller. Name servers cannot help: they list no group without a master. */
   readonly controller: string;
   /** The id of the new master. The default is the live broker with the newest log. */
   readonly to?: number | undefined;

@@ -115,7 +115,7 @@ async function replicationOf(
   }
 }
 
-/** `rates` lists averages over ever longer periods. The first covers the last ten seconds. */
+/** `rates` lists several averages, shortest period first. The first covers the last ten seconds. */
 function currentRate(rates: string | undefined): number | null {
   return numberOrNull(rates?.trim().split(' ')[0]);
 }

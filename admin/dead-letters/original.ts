@@ -1,8 +1,8 @@
 /**
- * Checks that a dead letter really came from the topic that it names as its origin. This matters
- * because a resend writes to that topic with an administrator's rights, and a client may have chosen
- * the name. A consumer can send anything to its retry topic, and RocketMQ and earlier versions of
- * Gantry keep an origin that a producer has set.
+ * Checks that a dead letter really came from the topic that it names as its origin. A resend writes to
+ * that topic with an administrator's rights, so a forged origin would let a client write to any topic.
+ * Forging is possible in two ways: a consumer can send anything to its retry topic, and a producer can
+ * set the origin, which RocketMQ and earlier versions of Gantry do not remove.
  */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {

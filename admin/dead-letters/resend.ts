@@ -2,10 +2,9 @@
  * Resends dead letters to their original topics, where every group of the topic receives them.
  *
  * A resend can be interrupted and repeated: no letter is lost, and none is sent twice. The id of each
- * copy is derived from its letter, and the brokers are searched for this id before the copy is sent. A
+ * copy is derived from its letter, and the resend searches the brokers for this id before it sends. A
  * send is never retried. If its answer is lost, the resend stops, and the next resend finds out whether
- * the copy was stored. Gantry's brokers store a copy only once even if two resends run at the same
- * time.
+ * the copy was stored. Gantry's brokers store a copy only once, even during two concurrent resends.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -51,7 +50,7 @@ export interface DeadLetterFilter {
 export interface ResendPreview {
   /** An upper bound. It includes letters of other topics and letters that were already resent. */
   readonly countMax: number;
-  /** The letters selected by id, without their bodies, because a preview may stay in memory long. */
+  /** The letters selected by id. Bodies are left out, because a preview may be kept for a long time. */
   readonly letters: readonly ReceivedMessage[];
   /** The queue ranges selected by a filter. Their letters are read during the resend. */
   readonly ranges: readonly QueueRange[];
@@ -182,7 +181,6 @@ async function* readLetters(
 interface Sender {
   readonly masters: Masters;
   readonly producer: Producer;
-  /** How many copies were sent so far. Used to spread the copies over the queues. */
   readonly sent: number;
   readonly originals: Set<string>;
   readonly trustedOrigin: string | undefined;
@@ -264,7 +262,7 @@ function copyOf(original: ReceivedMessage, topic: string, messageId: string): Ou
   };
 }
 
-/** Waits until the message index has the copy. If it never does, a later resend would repeat it. */
+/** Waits until the index has the copy. A later resend needs the index to skip this letter. */
 async function requireIndexed(masters: Masters, letter: ReceivedMessage): Promise<void> {
   const { clock } = masters.runtime;
   const deadlineMs = clock.monotonicMs() + INDEX_MS_MAX;

@@ -114,11 +114,12 @@ async function readLevel(
 }
 
 /**
- * Finds the waiting messages in the timer queue. A message whose delay is longer than the timer wheel
- * is stored several times. A recalled message is followed by a record that names it.
+ * Finds the waiting messages in the timer queue. If a delay is longer than the timer wheel covers, the
+ * message is stored several times. A recall is a later record that names the recalled message.
  *
- * Operators stop a broker once no message waits. So the scan never stops early without a result, and a
- * due message still counts as waiting while the timer is behind.
+ * Administrators stop a broker when no message waits, so the result must never be empty by mistake.
+ * Therefore the scan stops early only after it has found messages. Also, a due message still counts as
+ * waiting if the timer is behind.
  */
 async function readTimer(
   { connection, master, query, nowMs }: Scan,

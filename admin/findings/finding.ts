@@ -1,7 +1,6 @@
 /**
- * A finding is a problem that somebody should know about, with its evidence and the next step. Its
- * texts are templates from a table, and its facts are stored separately, so that a web page can
- * translate it.
+ * A finding is a problem that somebody should know about, with evidence and advice. Its texts come from
+ * templates in a table. Its facts are also kept separately, so that a web page can translate the texts.
  */
 
 export type Severity = 'critical' | 'warning' | 'info';
@@ -67,7 +66,6 @@ function showFact(name: string, value: string | number): string {
   return name.endsWith('PerSecond') ? `${count}/s` : count;
 }
 
-/** Uses the largest unit that fits into the value at least twice. */
 function inUnits(value: number, units: readonly (readonly [string, number])[], smallest: string) {
   const [unit, size] = units.find(([, one]) => value >= 2 * one) ?? [smallest, 1];
   return `${Math.round(value / size)} ${unit}`;

@@ -17,7 +17,7 @@ const LAG_MS_MAX = 60_000;
 /** A message counts as about to expire after this fraction of its retention time. */
 const EXPIRING_RATIO = 0.9;
 
-/** For each kind of finding, the kind that counts the groups beyond the first `NAMED_MAX`. */
+/** Maps each kind of finding to the summary finding that counts the groups not listed by name. */
 const REST = {
   messagesExpiring: 'moreGroupsBehind',
   groupDisabled: 'moreGroupsBehind',
@@ -77,8 +77,9 @@ function retentions(topology: Topology, tables: Tables): (row: GroupRow) => numb
   };
 }
 
-/** The age of a group's oldest message. Its master is unknown, so the highest possible age is used. */
 function ages(topology: Topology, tables: Tables): (row: GroupRow) => number {
+  // We do not know which master has a group's oldest message. So compute the message's age for every
+  // master, and use the highest.
   const agings = [...new Set(mastersOf(topology).map(({ aging }) => aging))];
   const own = new Set(tables.topics.filter((it) => it.retentionHours).map(({ topic }) => topic));
   return ({ lagMs, topics }) => {

@@ -1,6 +1,6 @@
 /**
- * Finds what is wrong in a cluster, from one survey. Unlike an alert, a finding appears at once. So it
- * also shows short-lived problems, such as a replica that is restarting.
+ * Finds what is wrong in a cluster, from one survey. An alert fires only if a problem lasts, but a
+ * finding appears at once. So findings also show short-lived problems, such as a restarting replica.
  */
 
 import type { Tables } from '../survey/tables.ts';

@@ -157,7 +157,8 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
     recent.filter(
       (it) => it.kind === kind && it.isRecorded === isRecorded && it.formerMasterId !== null,
     ).length;
-  // An inferred election may be a hand-over. It counts as a loss only if a survey saw a master fail.
+  // An election that the survey only inferred may have been a planned hand-over. So it counts as the
+  // loss of a master only if a survey also saw a master fail.
   const inferred = count('elected', false);
   const losses = count('elected', true) + Math.min(inferred, count('masterLost', false));
   const planned = count('handedOver', true) + count('forcedElection', true);
@@ -166,7 +167,7 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
   return isFrequent ? [['frequentElections', { elections, periodMs }]] : [];
 }
 
-/** Whether a newly found server's first answer is still pending. That is not reported as a problem. */
+/** Whether one of the servers was just discovered and has not answered yet, which is not a problem. */
 function isAwaited(servers: readonly Server[]): boolean {
   return servers.some(({ error }) => error === NOT_YET);
 }

@@ -16,7 +16,7 @@ type ByVersion = Readonly<Record<ConsumerVersion, number>>;
 
 export interface CanaryOnMaster {
   readonly brokerName: string;
-  /** Read from the group's attributes, which a broker may store without understanding them. */
+  /** Read from the group's attributes, so it may be set even on a broker without canary support. */
   readonly rule: CanaryRule | undefined;
   /** Undefined if the broker does not support canaries. */
   readonly state: CanaryState | undefined;
@@ -43,8 +43,8 @@ export interface CanaryTopic {
   /** Each master has its own phase. If the phases differ, this is the earliest in `PHASES`. */
   readonly phase: CanaryPhase;
   /**
-   * Number of messages between each version's offset and the end of the queues. This includes messages
-   * for the other version, because a broker separates them only on delivery.
+   * For each version (stable and canary), the number of messages after its offset. This includes
+   * messages for the other version, because a broker separates them only on delivery.
    */
   readonly lag: ByVersion;
 }
@@ -116,7 +116,7 @@ export function queuesByVersion<Queue extends MessageQueue & { readonly lag: num
   const of = (version: ConsumerVersion): Queue[] =>
     queues.map((queue) => {
       const found = divided.get(showQueue(queue));
-      // After the timeout, the stable members also consume the canary's remaining messages.
+      // In the phase `handedBack`, the canary has timed out, and the stable members consume for both.
       const isOwn = found !== undefined && found.phase !== 'handedBack';
       return isOwn ? { ...queue, lag: found.lag[version] } : queue;
     });

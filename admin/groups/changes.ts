@@ -117,7 +117,8 @@ export async function applyGroupDeletion(
   const existing = await admin.topics();
   for (const topic of topics.filter((one) => existing.includes(one))) {
     await admin.deleteTopic(topic, cluster, addresses).catch((error: unknown) => {
-      // Brokers with access rules have already deleted a POP retry topic, and deny a second deletion.
+      // A broker with access rules deletes a POP retry topic together with its group. It then denies
+      // the request to delete that topic, so this denial is ignored.
       const isGone = topic.startsWith(popRetryTopicV1(group, ''));
       const isForbidden =
         error instanceof RemoteRefusal && error.code === responseCodes.NO_PERMISSION;
@@ -126,7 +127,7 @@ export async function applyGroupDeletion(
   }
 }
 
-/** The retry topics that only this group uses. For POP, groups `a` and `a_b` may share a retry topic. */
+/** The retry topics that only this group uses. With POP, groups `a` and `a_b` can share one. */
 async function ownRetryTopics(masters: Masters, group: string): Promise<string[]> {
   const progress = await masters.askAll(({ address }) =>
     masters.inspector.groups.progress(address, group),

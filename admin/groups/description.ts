@@ -94,7 +94,6 @@ export async function describeGroup(
   };
 }
 
-/** Removes duplicates, which occur because a member is connected to several masters. */
 function distinctMembers(connections: readonly GroupMembers[]): GroupMember[] {
   const all = connections.flatMap(({ members }) => members);
   return [...new Map(all.map((member) => [member.clientId, member])).values()];

@@ -98,8 +98,8 @@ export async function applyOffsetReset(
 
 /**
  * Sets where a group starts in the queues that it has not consumed yet. Never moves an existing offset,
- * because other members would repeat or miss messages. If an existing offset differs, nothing is
- * changed.
+ * because other members would repeat or miss messages. If the group already has an offset that differs
+ * from `from`, throws and changes nothing.
  */
 export async function setStartOffsets(
   connection: Connection,
@@ -192,7 +192,7 @@ async function planMove(
   };
 }
 
-/** A broker that was added later may have the topic but not the group. */
+/** A broker that was added after the group was created may have the topic but not the group. */
 async function createGroupWhereMissing(
   { direct }: Connection,
   { moves, onMasters }: OffsetResetPreview,

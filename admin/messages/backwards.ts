@@ -1,6 +1,6 @@
 /**
  * Reads the last messages before an offset. Brokers read only forwards, and a compacted queue may have
- * gaps of any size. So the range that is read grows as long as it has too few messages.
+ * gaps of any size. So this reads ever larger ranges before the offset, until it has enough messages.
  */
 import type { OffsetRange } from '../../client/mod.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Receives the messages of a topic as they arrive. If no group is given, it only reads and changes
- * nothing on the brokers. If a group is given, it consumes as a member, so the other members do not get
- * these messages. It commits exactly the messages that the listener has received.
+ * Receives the messages of a topic as they arrive. Without a group, it changes nothing on the brokers.
+ * With a group, it consumes as a member, so the other members do not get these messages. It then
+ * commits exactly the messages that the listener has received.
  */
 import { Consumer, Reader, type ReceivedMessage, type StartFrom } from '../../client/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -27,7 +27,7 @@ export interface ConsumeListener {
   readonly signal: AbortSignal;
   readonly onMessage: (message: ReceivedMessage) => void;
   readonly onStart?: () => void;
-  /** Gets errors after which the client retries. Each error is reported once between two messages. */
+  /** Gets errors after which the client retries. An error is not repeated until a message arrives. */
   readonly onError?: (error: Error) => void;
 }
 

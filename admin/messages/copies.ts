@@ -67,7 +67,6 @@ export function targetOf({ properties, topic }: ReceivedMessage): string {
   return HOLDING_TOPICS.has(topic) ? (properties.get(PROPERTY.REAL_TOPIC) ?? topic) : topic;
 }
 
-/** Leaves out copies in topics that the caller may not see, because a client can choose any id. */
 export async function searchCopies(
   { inspector, isVisible }: Connection,
   masters: readonly BrokerProcess[],
@@ -79,6 +78,8 @@ export async function searchCopies(
       topics.map((topic) => inspector.findCopies(master, topic, messageId)),
     ),
   );
+  // Clients choose their message ids, so the search may also find messages in topics that the caller
+  // may not see. Leave those out.
   const isShown = (copy: ReceivedMessage): boolean => isVisible?.(targetOf(copy)) !== false;
   return joined(found.map((all) => ({ all: all.filter(isShown), isCut: mayBeCut(all) })));
 }
@@ -108,7 +109,7 @@ export async function searchIfAllowed(
   );
 }
 
-/** Finds the copies in the delay and timer topics, stored before the first delivery or for a retry. */
+/** Finds the copies in the delay and timer topics. They wait for a first delivery or for a retry. */
 export async function readWaitingCopies(
   connection: Connection,
   { masters }: SearchedCluster,

@@ -1,8 +1,8 @@
 /**
- * The state of a message in one group, derived from what the brokers store. If the group failed to
- * consume the message, copies exist among the group's retries or dead letters. A Java client may send
- * those copies to any broker. So even if the group's offset has passed the message, the message counts
- * as consumed only if a complete search finds no copy.
+ * The state of a message in one group, derived from what the brokers store. A group's offset also moves
+ * past messages that the group failed to consume. Such a message has a copy among the group's retries
+ * or dead letters, on any broker if a Java client sent it. So a message counts as consumed only if the
+ * offset has passed it and a complete search finds no copy.
  */
 import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';
@@ -45,8 +45,8 @@ export type Delivery =
     }
   | { readonly state: 'dead letter'; readonly failures: number; readonly failedTimestamp: number }
   /**
-   * Either the group consumes in broadcast mode, so only its members know their offsets, or the group's
-   * offset is past the message but the search for failures was incomplete.
+   * The state is unknown in two cases. In broadcast mode, only the members know their offsets. Or the
+   * group's offset is past the message, but the search for retries and dead letters was incomplete.
    */
   | { readonly state: 'not known'; readonly isSearchIncomplete?: true };
 
@@ -81,7 +81,8 @@ export async function readDelivery(
     readFailureCopies(connection, tracked),
   ]);
   if (members?.messageModel === 'BROADCASTING') return { delivery: { state: 'not known' }, copies };
-  // Checks for failures first. This message may have failed while an earlier one blocks the offset.
+  // Checks for failures before looking at the offset. The group may already have failed on this
+  // message, although an earlier unfinished message still holds the offset back.
   const afterFailure = await findDeliveryAfterFailure(connection, tracked, copies);
   const delivery = afterFailure ?? deliveryAt(position, members, message);
   if (delivery.state !== 'consumed' || copies.isComplete) return { delivery, copies };

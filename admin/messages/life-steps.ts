@@ -144,7 +144,6 @@ function tracedAttempts(group: string, trace: readonly TracedRecord[]): LifeStep
   });
 }
 
-/** Derives attempts from stored copies. A POP retry only shows that an ack did not come in time. */
 function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
   const firstPop = Number(retried[0]?.properties.get(PROPERTY.FIRST_POP_TIME) ?? 0);
   // The last copy of a POP message is not delivered: the proxy makes it a dead letter.
@@ -153,6 +152,7 @@ function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
     ...(firstPop > 0 ? [recorded('received', firstPop, { attempt: 1 })] : []),
     ...delayed.map((it) => recorded('failed', it.storeTimestamp, { attempt: it.reconsumeTimes })),
     ...dead.map((it) => recorded('failed', it.storeTimestamp, { attempt: failuresOf(it) })),
+    // This failure is only inferred: a POP retry shows only that no ack came in time.
     ...retried.flatMap((copy) => [
       { ...inferred('failed'), attempt: copy.reconsumeTimes },
       { ...storedStep('retried', copy), attempt: copy.reconsumeTimes + 1 },
@@ -160,7 +160,7 @@ function storedAttempts({ dead, delayed, retried }: FailureCopies): LifeStep[] {
   ].filter(({ attempt }) => (attempt ?? 0) <= attemptsMax);
 }
 
-/** Removes duplicate steps. Keeps all traced steps, because in broadcast mode many hosts consume. */
+/** Removes duplicates, except steps from a trace: in broadcast mode, each host has its own steps. */
 function distinct(steps: readonly LifeStep[]): LifeStep[] {
   return [...Map.groupBy(steps, ({ kind, attempt }) => `${kind} ${attempt}`).values()].flatMap(
     (same) => same.filter((step, at) => at === 0 || isTraced(step)),

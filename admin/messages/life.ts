@@ -2,8 +2,8 @@
  * The life of one message, from its producer to each consumer group. It is derived from the copies that
  * the brokers store, so it needs no traces. Traces add hosts and durations.
  *
- * A client can choose any id and origin. So a copy or trace is used only if the caller may see its
- * topic or group.
+ * Clients choose the id and origin of their messages, so a search may find other people's messages.
+ * Therefore a copy or trace is used only if the caller may see its topic or group.
  */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
@@ -209,11 +209,12 @@ async function readOutcome(
     return 'waiting';
   }
   const isGivenUp = givenUp.all.some((copy) => targetOf(copy) === target);
-  // A rollback is inferred only if the index has the half message, and so would have a commit too.
+  // A missing committed copy means a rollback only if the index is reliable for this message. If the
+  // index has the half message, it would also have the later committed copy.
   return open.isCut || isGivenUp || halves.length === 0 ? 'unknown' : 'rolledBack';
 }
 
-/** If the given message is a retry or dead letter, its group comes first and is never left out. */
+/** The groups to examine. The group of a retry or dead letter comes first, so it is never cut off. */
 async function selectGroups(
   { connection, master, message }: MessageAtMaster,
   original: ReceivedMessage | undefined,

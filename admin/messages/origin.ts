@@ -10,8 +10,9 @@ export function originOf(letter: DeadLetterFields): string {
   return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
 }
 
-/** For POP, `reconsumeTimes` includes a last delivery that the proxy did not pass to a consumer. */
 export function failuresOf(letter: DeadLetterFields): number {
+  // For POP, `reconsumeTimes` also counts the last delivery, which the proxy turned into a dead letter
+  // without passing it to a consumer.
   return letter.reconsumeTimes - (findPopOrigin(letter) === undefined ? 0 : 1);
 }
 

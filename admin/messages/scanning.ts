@@ -1,7 +1,7 @@
 /**
  * Reads the queues of a topic in the order of store time, forwards or backwards, and returns the
  * messages that pass a filter. One call has a budget of messages, bytes and time. Its result says where
- * the next call continues. Bodies are dropped unless the caller keeps them.
+ * the next call continues. To save memory, only what the caller's `keep` function returns is kept.
  */
 import {
   type OffsetRange,
@@ -218,7 +218,6 @@ class Scanner<T> {
     return { kept, bytes: message.body.length };
   }
 
-  /** The queue whose message comes next. Undefined if no queue has a message in the time range. */
   #findNext(): Lane<T> | undefined {
     const { isForwards, fromTimestamp = -Infinity, toTimestamp = Infinity } = this.#scan;
     let best: Lane<T> | undefined;

@@ -1,4 +1,4 @@
-/** Sends a message on an operator's request, once or several times. */
+/** Sends a message that an administrator has entered, once or several times. */
 import { type OutgoingMessage, Producer, type SendResult } from '../../client/mod.ts';
 import type { Connection } from '../connection.ts';
 import { type QueueSelection, requireQueue } from '../topics/queues.ts';

@@ -19,7 +19,7 @@ const SAMPLE = { queues: 8, messages: 8 };
 const INTERNAL_GROUP = 'CLIENT_INNER_PRODUCER';
 
 export interface ProducerQuery {
-  /** Only the producers that have sent one of the newest messages of this topic. */
+  /** If set, lists only the producers that have sent one of the newest messages of this topic. */
   readonly topic?: string | undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The messages that this site removed from its log in order to replicate the other site's log (ADR 67).
- * Each broker keeps its own copy of the removed messages. The primary never stores a message twice, so
- * every operation can be repeated.
+ * Lists, resends and discards lost messages. When a former primary becomes the standby, it removes the
+ * messages that the other site lacks from its log (ADR 67). Each broker keeps its own copy of them. The
+ * new primary never stores a resent message twice, so every operation can be repeated.
  */
 import { generationOf, type LostMessage, type LostTail } from '../../protocol/bodies/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
@@ -119,7 +119,7 @@ function compareCopies(one: Copy, other: Copy): number {
   );
 }
 
-/** Whether `one` contains all of `other`. Logs that end in the same epoch have the same bytes. */
+/** Whether `one` contains all of `other`. Copies of one epoch have equal bytes at equal offsets. */
 function covers(one: Copy, other: Copy): boolean {
   const isWithin = one.from <= other.from && one.end >= other.end;
   return one.epoch === other.epoch && isWithin && one.summary.damagedBytes === 0;

@@ -1,4 +1,4 @@
-/** The broker groups of the connection's site, each as reported by its elected broker. */
+/** Reads the state of each broker group at the connection's site from the group's elected broker. */
 import {
   findSiteDifferences,
   findSwitchObstacles,

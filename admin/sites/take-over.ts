@@ -1,7 +1,7 @@
 /**
- * The two ways to make the connection's site the primary: switchover and promotion. Each broker group
- * changes independently, and clients can use groups at both sites. So after a failure, running the
- * operation again finishes the remaining groups.
+ * The two ways to make the connection's site the primary: a planned switchover, and a promotion after a
+ * disaster. Each broker group changes independently, and clients work even if only some groups have
+ * changed. So after a failure, running the operation again finishes the remaining groups.
  */
 import { generationOf } from '../../protocol/bodies/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -36,7 +36,7 @@ export async function previewPromotion(connection: SiteConnection): Promise<Site
   return groups;
 }
 
-/** Promotes the broker groups that have an elected broker. Throws afterwards if others remain. */
+/** Promotes the broker groups that have an elected broker. Then throws if any group was left out. */
 export async function applyPromotion(connection: SiteConnection, preview: readonly SiteGroup[]) {
   const { site } = connection.direct;
   const shown = new Map(preview.map((group) => [group.brokerName, group]));

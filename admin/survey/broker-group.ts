@@ -1,7 +1,7 @@
 /**
  * Describes one broker group from the answers of its brokers. The controllers or the DLedger master
- * report which broker is the master and which are in sync. If they do not answer, this is derived from
- * the routes and the brokers.
+ * report which broker is the master and which are in sync. Without such a report, both facts are
+ * inferred from the routes and from the brokers' answers.
  */
 import { findStandbyLagMs, type SiteStatus, siteStateOf } from '../../protocol/bodies/mod.ts';
 import { findAging } from '../brokers/aging.ts';
@@ -63,7 +63,6 @@ export function describeGroup(
   };
 }
 
-/** If `members` is absent, a master that left the routes stays the master until another appears. */
 export function findMaster(
   brokers: readonly WatchedBroker[],
   members?: Members,
@@ -71,6 +70,8 @@ export function findMaster(
   if (members !== undefined) {
     return brokers.find(({ address }) => address === members.masterAddress);
   }
+  // Without the controllers' answer, a master that has left the routes still counts as the master until
+  // another master appears.
   const named = brokers
     .filter(({ routeId }) => routeId === 0)
     .toSorted((left, right) => right.seenMs - left.seenMs);
@@ -110,8 +111,8 @@ function findInSync(
   if (mode === 'single') return new Set([master]);
   const connections = master.replication.value?.replicas;
   if (connections === undefined) return undefined;
-  // A master lists replicas by their outgoing ports, which identify no broker. So take the number of
-  // in-sync replicas, and assume that those with the longest logs are meant.
+  // A master names its replicas by the source ports of their connections, so we cannot tell which is
+  // which. We count the replicas in sync, and assume that they are the ones with the longest logs.
   const count = connections.filter(({ isInSync }) => isInSync).length;
   const replicas = brokers
     .filter((broker) => broker !== master && broker.error === null)
@@ -147,8 +148,8 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
 }
 
 /**
- * The peers in `dLegerPeers` that no server has reported. RocketMQ's brokers do not report each other.
- * Only the election addresses of these peers are known, so they cannot be queried.
+ * The peers in `dLegerPeers` that no server has reported, as can happen with RocketMQ, whose brokers do
+ * not report each other. We cannot query these peers, because we know only their election addresses.
  */
 function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
   const ids = brokers.map(({ settings }) => settings.last?.dledgerId);

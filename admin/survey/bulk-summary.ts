@@ -1,8 +1,8 @@
 /**
- * Builds the summary for a broker that cannot provide one (RocketMQ, or Gantry 0.1). Bulk requests
- * return the names and the lag. Members, ages and message counts need one request each, so at most
- * `SINGLES_MAX` requests of each kind are sent. The groups with the most lag and the dead-letter topics
- * come first.
+ * Builds the summary of topics and groups for a broker that cannot provide one (RocketMQ, or Gantry
+ * 0.1). Bulk requests return the names and the lag. Members, ages and message counts need one request
+ * per group or topic, so at most `SINGLES_MAX` requests of each kind are sent. They are spent first on
+ * the groups with the most lag and on the dead-letter topics.
  */
 import {
   type ConsumeStats,
@@ -76,7 +76,8 @@ async function readProgress({ survey }: Connection, address: string): Promise<Pr
   } catch (error) {
     requireCallError(error);
   }
-  // With about 100,000 queues, the answer is too big for a frame. Offsets still show a group's topics.
+  // The request can fail: with about 100,000 queues, the answer is too big for a frame. The stored
+  // offsets still show which topics each group reads.
   byGroup.clear();
   for (const key of await survey.offsetKeys(address)) {
     const [topic, group] = halvesOf(key);
@@ -164,7 +165,6 @@ async function readGroups(
   });
 }
 
-/** Calls `ask` for the first `SINGLES_MAX` items. Items whose call fails are left out. */
 async function askSome<T, Answer>(
   items: readonly T[],
   ask: (item: T) => Promise<Answer>,

@@ -1,6 +1,6 @@
 /**
- * A broker: receives, stores and delivers messages. This file and `composition/` are the composition
- * root. There, `components.ts` creates the parts, `requests.ts` gives them their requests, and
+ * A broker receives, stores and delivers messages. This file and `composition/` are the composition
+ * root. In that folder, `components.ts` creates the parts, `requests.ts` assigns requests to them, and
  * `services.ts` says in which order they start and stop.
  */
 
@@ -81,7 +81,7 @@ export interface Broker extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** The second port is this far below the first. It serves no pulls, so pulls never delay its sends. */
+/** The fast port is `listenPort` minus this. It serves no pulls, so pulls never delay its sends. */
 export const FAST_PORT_BELOW = 2;
 const DEPOSED = 'service not available now: this broker is no longer the master';
 
@@ -235,7 +235,8 @@ function createRegistration(parts: BrokerParts): Registration {
     site,
     users: tables.users,
     knownGroups: () => (config.authenticationEnabled ? parts.userSharing.groups.names() : []),
-    // Register topics only if there is a primary to route to, as many topics would delay a switchover.
+    // Register the topics only if their routes can lead to the other site's primary. Otherwise leave
+    // them out, because registering many topics would delay a switchover.
     onFields: ({ primaryAddr }) =>
       primaryAddr === undefined ? registration.askForMaster() : registration.refresh(),
   });
@@ -340,7 +341,7 @@ function redirectsOf(parts: BrokerParts, hasRoom: () => boolean): RedirectParts 
   };
 }
 
-/** Lets clients reach whichever broker of the group is the master by one address. */
+/** Gives clients one address that always leads to the current master of the group. */
 async function serveGroup(
   { config, group: { replication, role }, noteRefusal, runtime }: BrokerParts,
   server: RemotingServer,
@@ -362,7 +363,7 @@ async function serveGroup(
     address: { host, port },
     server,
     replication,
-    // Each relay has two connections, and the broker has clients of its own.
+    // A relay needs two connections, so relays use at most half. The broker's own clients get the rest.
     relaysMax: connectionsMaxOf(disk, 1 / 4),
     noteRefusal,
   });

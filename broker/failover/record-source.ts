@@ -8,7 +8,7 @@ import type { RecordSource, WantedRecord } from '../../store/mod.ts';
 import { requireExpected } from '../replication/members.ts';
 import type { Replication } from '../replication/replication.ts';
 
-/** One attempt a second. Consumers stop waiting for a silent broker after this many attempts. */
+/** After this many attempts, one a second, the repair stops waiting for a broker that is down. */
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 1000;
 
@@ -23,8 +23,7 @@ export function recordSource(
     for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
       const result = await askAll(replication, wanted);
       if (Buffer.isBuffer(result)) return result;
-      // If too few brokers answer, the group cannot take messages anyway. So keep trying without a
-      // limit.
+      // Do not count this attempt: with so few brokers, the group cannot take messages anyway.
       if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
       if (result.away > 0 && ++attempts < ATTEMPTS_MAX) continue;
       const primary = findPrimarySite();
@@ -32,15 +31,15 @@ export function recordSource(
       const copy = await askOne(replication, primary, wanted).catch(requireExpected);
       return Buffer.isBuffer(copy) ? copy : undefined;
     }
-    // Never resolves while stopping. Otherwise the record would count as lost, and readers would skip
-    // it.
+    // The broker stops, so never resolve. After a result of undefined, the store would treat the record
+    // as lost, and readers would skip it.
     return Promise.withResolvers<undefined>().promise;
   };
 }
 
 /**
- * Resolves with the first valid copy. Otherwise it counts the brokers that lack the record, including
- * this broker, and the brokers that are down.
+ * Resolves with the first valid copy. If no broker has one, resolves with two counts: the brokers that
+ * lack the record (`answered`, which includes this broker), and the brokers that are down (`away`).
  */
 async function askAll(replication: Replication, wanted: WantedRecord) {
   const others = await replication.findOthers();

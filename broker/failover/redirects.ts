@@ -1,10 +1,11 @@
 /**
  * Moves clients whose connection passes through a slave (`group-port.ts`) to the master itself.
  *
- * The master serves a client's heartbeat, and answers it with `GO_AWAY`. The client connects to the
- * load balancer again and repeats the heartbeat, so the new connection is in its groups at once. If the
- * new connection is relayed too, the next heartbeat is the next attempt. No other request is refused.
- * The former connection stays open for its answers, until it expires for lack of heartbeats (ADR 57).
+ * The master handles the client's heartbeat, but answers `GO_AWAY`. The client connects to the load
+ * balancer again and repeats the heartbeat, so the new connection joins the client's groups at once. If
+ * a slave relays the new connection too, the master tries again at the next heartbeat. It refuses no
+ * other request. The old connection stays open for pending answers, until it expires for lack of
+ * heartbeats (ADR 57).
  */
 import { type brokerRequests, Failure, followsGoAway, JAVA } from '../../protocol/mod.ts';
 import type { Handlers, Request, ServerConnection } from '../../remoting/mod.ts';
@@ -23,15 +24,16 @@ type Table = typeof brokerRequests;
 /** Minimum time between two `GO_AWAY`s. A second one makes a Java client fail its open requests. */
 const REPEAT_MS = 1000;
 /**
- * How long the connection's input is held back before and after `GO_AWAY`, so that the client's senders
- * wait. If a thread begins a request just when a Java client reads `GO_AWAY`, the client closes the
- * connection with all open requests (`tryLock` in `ChannelWrapper.reconnect`).
+ * The broker stops reading the connection for this long before and after `GO_AWAY`, so that the
+ * client's threads are waiting for answers. If a thread of a Java client began a request just as
+ * `GO_AWAY` arrived, the client would close the connection with all open requests (`tryLock` in
+ * `ChannelWrapper.reconnect`).
  */
 const QUIET = { beforeMs: 20, afterMs: 10 };
 /**
- * Waiting pulls and pops are answered after this time, so that they move to the new connection. By then
- * the held-back input has been read. They must not stay on the old connection: if it breaks, a Java
- * client does not fail its requests, so a pull would wait 30 seconds for its timeout.
+ * After this time the broker answers the waiting pulls and pops, so that the client repeats them on the
+ * new connection. The pause of `QUIET` is over by then. If a pull stayed on the old connection and that
+ * connection broke, a Java client would wait 30 seconds for the pull's timeout.
  */
 const RELEASE_MS = 60;
 /** How long a result of `#isGroupWhole` is valid, and how long a heartbeat waits for a result. */
@@ -73,7 +75,7 @@ export function withRedirects(
 class Redirects {
   readonly #parts: RedirectParts;
   readonly #dueFromMs = new WeakMap<ServerConnection, number>();
-  /** Redirect attempts by client id. A load balancer may always send a client to the same slave. */
+  /** Counts redirects by client id, to limit them: a load balancer may always pick the same slave. */
   readonly #attempts = new Map<string, number>();
   #check = { untilMs: -Infinity, isWhole: Promise.resolve(false) };
 
@@ -131,13 +133,14 @@ class Redirects {
     return this.#check.isWhole;
   }
 
-  /** Whether the user has a connection quota. The old connections of redirects would use it up. */
+  /** Whether the user has a connection quota. Redirects leave connections open, and would use it up. */
   #hasQuota({ userName }: ServerConnection): boolean {
     const user = this.#parts.users.find(userName);
     return (user?.quota?.connections ?? user?.bounds?.limits.get('connections')) !== undefined;
   }
 
-  /** True for a connection's first heartbeat, and for `REPEAT_MS` after each possible redirect. */
+  // Whether this heartbeat could be the client's retry after a `GO_AWAY`. That is true for the first
+  // heartbeat of a connection, and for `REPEAT_MS` after a heartbeat that could have been redirected.
   #mayBeRepeated(connection: ServerConnection): boolean {
     const nowMs = this.#parts.clock.monotonicMs();
     const dueFromMs = this.#dueFromMs.get(connection);

@@ -1,12 +1,13 @@
 /**
  * The master's view of the SyncStateSet: the brokers of a group that keep up with its log. Controllers
- * elect the master only from this set. They know `laggingMax`, the number of members that may lack a
- * confirmed record. It is 0 unless the master waits only for a majority. This class proposes to the
- * controllers the rule that `../replication/sync-state-policy.ts` chooses.
+ * elect the master only from this set. A rule says how many of which brokers must have a record to
+ * confirm it. `../replication/sync-state-policy.ts` chooses the rule, and this class proposes it to the
+ * controllers. The controllers also learn `laggingMax`: how many members may lack a confirmed record.
+ * That number is 0 unless the master waits only for a majority.
  *
- * Invariant: all confirmed records meet every rule that the controllers may elect by. So while a
- * proposal is in flight, or its answer was lost, senders wait for both the old rule and the new rule.
- * And while brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
+ * Invariant: a confirmed record meets every rule that the controllers might use in an election. So
+ * while a proposal is in flight, or its answer was lost, senders wait for both the old and the new
+ * rule. While brokers outside the set can be elected (`controller/safety.ts`), no sender is answered.
  */
 import { syncStateSet as setBody } from '../../protocol/bodies/mod.ts';
 import { controllerRequests } from '../../protocol/mod.ts';
@@ -30,7 +31,6 @@ interface Owner {
 export class SyncStateSet implements Quorum {
   /** The members of the set, as the controllers last reported them. */
   electable: readonly number[] = [];
-  /** Increases with each change of the members. */
   epoch = -1;
   /** The wanted rule, and all rules that were proposed since the last change. */
   next: readonly Rule[] = [];
@@ -46,7 +46,8 @@ export class SyncStateSet implements Quorum {
   #masterEpoch = 0;
   #isProposing = false;
   #nextProposalMs = 0;
-  /** Set while a proposal's result is unknown. A state requested after this time shows the result. */
+  // Set while the result of a proposal is unknown. After this time the proposal can no longer take
+  // effect, so the state at the controllers shows whether they accepted it.
   #unsureUntilMs: number | undefined;
 
   constructor(replication: Replication, owner: Owner) {
@@ -58,7 +59,7 @@ export class SyncStateSet implements Quorum {
     return this.electable;
   }
 
-  /** How many members must have a record to confirm it. Unreachable while the set is too small. */
+  /** How many members must have a record to confirm it. Exceeds the set's size if that is too small. */
   get votes(): number {
     const { length } = this.electable;
     if (!this.#replication.config.allAckInSyncStateSet) return 0;
@@ -88,7 +89,6 @@ export class SyncStateSet implements Quorum {
     return this.#replication.config.minInSyncReplicas;
   }
 
-  /** Call it when this broker has been elected. */
   begin(known: GroupState): void {
     this.#masterEpoch = known.masterEpoch;
     this.#wanted = allOf(known.syncStateSet);
@@ -112,7 +112,10 @@ export class SyncStateSet implements Quorum {
     this.#replication.step({ kind: 'quorumChanged' });
   }
 
-  /** If a proposal's result is unknown, decides it from a state that was requested at `askedMs`. */
+  /**
+   * Finds out whether the controllers accepted a proposal whose answer was lost. They did not if they
+   * still report the same `syncStateSetEpoch`. `askedMs` is when that report was requested.
+   */
   settle(askedMs: number, syncStateSetEpoch: number): void {
     // A proposal in flight may take effect after this answer, so the answer settles nothing.
     if (this.#isProposing || askedMs < (this.#unsureUntilMs ?? Number.POSITIVE_INFINITY)) return;
@@ -127,8 +130,8 @@ export class SyncStateSet implements Quorum {
     const wanted = this.#ruleFor([...members, ...joining]);
     if (!isSame(wanted, this.#wanted)) this.#waitFor(this.#proposed, wanted);
     if (this.#isProposing || runtime.clock.monotonicMs() < this.#nextProposalMs) return;
-    // Replicas do not wait for a sync. So propose nothing until the inherited log is synced here. The
-    // former master stays eligible until then.
+    // Propose nothing until this broker has synced the log that it copied as a replica, because
+    // replicas do not wait for syncs. Without a proposal, the former master stays eligible.
     if (config.flushDiskType === 'SYNC_FLUSH' && store.flushedEnd < inheritedEnd) return;
     const ready = [wanted, this.#ruleFor(members)].find((rule) => this.#isMet(rule));
     if (ready !== undefined && this.#isNew(ready)) this.#begin(ready);
@@ -176,8 +179,8 @@ export class SyncStateSet implements Quorum {
   #begin(rule: Rule): void {
     assert(rule.voters.includes(this.#replication.ownId), 'a master in its own SyncStateSet');
     const before = this.#proposed;
-    // For a set that is too small, wait for old and new members: the controllers will compare their
-    // logs.
+    // If the new set is too small, senders wait for both the old and the new members, because in an
+    // election the controllers will compare the logs of all of them.
     const isTooSmall = rule.voters.length < this.inSyncMin;
     const awaited = isTooSmall ? allOf([...this.electable, ...rule.voters]) : rule;
     if (!before.some((it) => isSame(it, awaited))) this.#waitFor([...before, awaited]);

@@ -1,6 +1,6 @@
 /**
- * Lets waiting consumers take turns in examining new messages. Tags are compared much faster than SQL92
- * expressions, so a consumer waits only for consumers with the same kind of filter and the same lane.
+ * Lets waiting consumers take turns in examining new messages. Tag filters are much faster than SQL92
+ * filters, so each kind has its own turns. Within a kind, each lane (a topic or queue) has its turn.
  */
 import { type Clock, DueWork } from '../../runtime/mod.ts';
 

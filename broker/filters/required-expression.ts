@@ -1,4 +1,4 @@
-/** The filter expression of a consumer, or the reason why the broker refuses it. */
+/** Parses the filter expression of a consumer, and refuses an expression that the broker cannot use. */
 import { type Evaluate, Failure, FilterSyntaxError, readExpression } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 

@@ -59,8 +59,8 @@ export function answerDuplicate(
 }
 
 /**
- * The queue and offset for the answer: the real queue of the message, even while it waits in
- * another one. For a static topic, the logical queue.
+ * The queue and offset to report to the sender. For a message that still waits in a system topic, this
+ * is the queue that it will be delivered to. For a static topic, it is the logical queue.
  */
 function reportedPlace({ mapping }: Topic, stored: DecodedRecord) {
   const { queueOffset, properties } = stored;

@@ -55,8 +55,8 @@ export class Duplicates {
   }
 
   /**
-   * The stored messages of an earlier send; undefined if there are none, or if neither topic nor
-   * sender asks for idempotence.
+   * Returns the stored messages that `sending` duplicates. Returns undefined if it is no duplicate, or
+   * if neither the topic nor the sender asks for idempotence.
    */
   find(sending: Sending): readonly DecodedRecord[] | undefined {
     const { store } = this.#parts;
@@ -80,9 +80,8 @@ export class Duplicates {
   }
 
   /**
-   * A quick test of whether an older message may have the key of `stored`, which was just appended. If
-   * true, undo the append and call `find`. It is nearly always false, and then nothing was read from
-   * the log.
+   * Tests quickly, without reading the log, whether an older message may have the same key as the just
+   * appended message `stored`. That is rare. If so, the caller must undo the append and call `find`.
    */
   mayHave({ stored: topic }: Topic, stored: Appended): boolean {
     const { config, store } = this.#parts;
@@ -103,7 +102,7 @@ export class Duplicates {
     return found;
   }
 
-  /** The stored messages from `start` on, as far as they equal the messages being sent. */
+  /** Reads stored messages from `start` on, and stops at the first that differs from the sent one. */
   #compare({ topic, storedIn, messages }: Sending, start: number, readsMax: number) {
     const found: DecodedRecord[] = [];
     let at = start;
@@ -134,9 +133,9 @@ function refuseDuringRepair(): never {
 }
 
 /**
- * Whether this send is checked for duplicates. A received message that a consumer publishes again (it
- * has the property REGION) is not checked. Nor is a half message, because one commit or rollback ends
- * all its copies.
+ * Whether to check this send for duplicates. Two kinds of message are not checked: a message that a
+ * consumer received and now publishes again (it has the property REGION), and a half message, because
+ * one commit or rollback ends all its copies.
  */
 function isWanted({ topic, storedIn, messages }: Sending): boolean {
   if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return false;
@@ -158,7 +157,7 @@ function isSame(record: DecodedRecord, message: SentMessage, topic: Topic): bool
   );
 }
 
-/** Prefers the lite topic, because the broker adds the queue's name only to the stored message. */
+/** Uses the lite topic's name if there is one, because only the stored message names its queue. */
 function lightQueuesOf(properties: Properties): string | undefined {
   return properties.get(PROPERTY.LITE_TOPIC) ?? properties.get(PROPERTY.INNER_MULTI_DISPATCH);
 }

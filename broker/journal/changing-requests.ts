@@ -69,9 +69,9 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   const answerWhenSafe = waitingForReplicas(parts);
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof BrokerHandlers] as Handler;
-    // A slave ignores these requests but reports success, because tools send them to all brokers and
-    // stop at the first refusal. If a slave removed a topic itself, it would not get the messages
-    // again.
+    // A slave ignores these requests, because it copies the change from its master. If it removed a
+    // topic itself, it would never get those messages again. It still reports success, because tools
+    // send these requests to all brokers and stop at the first refusal.
     const isOnlyCopied =
       name.startsWith('AUTH_') || (name === 'DELETE_TOPIC_IN_BROKER' && !hasElections);
     const answer: Handler = (request) => {
@@ -87,7 +87,7 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   return { ...handlers, ...Object.fromEntries(wrapped) };
 }
 
-/** Delays the answer until changed offsets or locks are in their files, if there is no journal. */
+/** If the journal is off, delays the answer until changed offsets or locks are saved in their files. */
 function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => unknown): unknown {
   const before = metadata.urgentOffsets;
   const save = (answer: unknown): unknown => {
@@ -100,7 +100,7 @@ function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => u
   return answer instanceof Promise ? answer.then(save) : save(answer);
 }
 
-/** Waits for a checkpoint. If there is no journal, a crash could bring the deleted messages back. */
+/** Answers a deletion after a checkpoint. Without a journal, a crash before that could undo it. */
 async function answerWhenRemoved({ clock, store }: SafeAnswerParts, run: () => unknown) {
   const answer = await run();
   if (!(await staysTrue(clock, CHECKPOINT_WAIT_MS, () => store.hasUnsafeRemovals))) return answer;
@@ -113,8 +113,8 @@ function waitingForReplicas(parts: SafeAnswerParts) {
   const isFull = (): boolean => role.isMaster && !store.isWritable;
   /** When a request first found the disk full, and the value of `role.changes` at that time. */
   let fullSince: { readonly ms: number; readonly changes: number } | undefined;
-  // True if the disk stays full and no replica takes over. Consumers must then go on, and the journal
-  // gets their changes later.
+  // True if the disk stays full and no replica takes over. The broker then answers consumers without
+  // waiting for the journal, so that they can go on. The journal gets their changes later.
   const staysFull = (): Promise<boolean> | false => {
     if (!isFull() || fullSince?.changes !== role.changes) fullSince = undefined;
     if (!isFull()) return false;
@@ -150,7 +150,7 @@ function findRefusal(parts: SafeAnswerParts, kind: Kind): string | undefined {
   if (role.isStandby) return 'this site is a standby, ask the primary';
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
-  // Refuse to renew a lock: a new master may let it expire and give it to another consumer.
+  // Refuse even a renewal: a new master may let the lock expire and give it to another consumer.
   if (kind === 'lock' && mayBeDeposed()) return 'this broker is cut off from its group';
   // Refuse locks if the log is empty and too few replicas are in sync. This broker may be master only
   // because the controllers lost their data.

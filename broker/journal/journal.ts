@@ -44,7 +44,7 @@ export class MetadataJournal implements LogTable {
   #endAsMaster = 0;
   /** The end of the snapshot that the tables are based on; undefined if they need a snapshot. */
   #snapshotEnd: number | undefined;
-  /** The audience of a requested snapshot that this master does not need. Answers do not wait for it. */
+  /** Who needs the next snapshot, if this master itself needs none. Answers do not wait for it. */
   #wantedFor: Audience | undefined;
   #writing: { readonly audience: Audience; readonly steps: SnapshotSteps } | undefined;
   #snapshotRequests: PromiseWithResolvers<WrittenSnapshot | undefined> | undefined;
@@ -54,7 +54,7 @@ export class MetadataJournal implements LogTable {
   #tick: Timer | undefined;
   #batch: Timer | undefined;
   #isRunning = false;
-  /** Since when damage at `position` has kept this broker from becoming master, across elections. */
+  /** Since when damage at `position` has kept this broker from leading. Elections do not reset it. */
   #blocked = { position: -1, sinceMs: 0 };
 
   constructor(parts: JournalParts) {
@@ -99,8 +99,8 @@ export class MetadataJournal implements LogTable {
     }
     if (metadata.journalOffset === undefined) return true;
     const { wasCrash, wasOurs, wasOwnCrash } = store.facts();
-    // If another program wrote the store last, its files may be newer than the journal. Skip the
-    // records.
+    // If another program wrote the store last, the JSON files may be newer than the journal. So skip
+    // the journal's records.
     if (!(wasCrash ? wasOwnCrash : wasOurs)) metadata.journalOffset = journalQueue(store).maxOffset;
     this.#moveBackTo(Math.min(metadata.journalOffset, this.#end));
     this.#applyConfirmed();
@@ -144,7 +144,7 @@ export class MetadataJournal implements LogTable {
   onLost(logOffset: number): void {
     const cancelled = this.#queueChanges.cancelFrom(logOffset);
     const hasLostRecords = this.isOn && this.position > this.#end;
-    // The lost part may have delayed messages that this broker or its master has delivered.
+    // The lost part of the log may hold deliveries of delayed messages, which must now be repeated.
     const hasLostDeliveries = hasLostRecords || logOffset < this.#endAsMaster;
     if (!this.#isMaster && hasLostDeliveries) this.tables.delays.goBack();
     this.#endAsMaster = Math.min(this.#endAsMaster, logOffset);
@@ -198,7 +198,7 @@ export class MetadataJournal implements LogTable {
     this.#snapshotEnd = undefined;
   }
 
-  /** Call it if the master keeps no journal. The records in the log will then become outdated. */
+  /** Call it on a replica whose master keeps no journal. The existing records become outdated. */
   switchOff(): void {
     assert(!this.#isMaster, 'a master to keep its journal');
     if (this.isOn) this.#reader.readAll();
@@ -207,7 +207,10 @@ export class MetadataJournal implements LogTable {
     this.forgetSnapshot();
   }
 
-  /** Throws `DiskError` while a record awaits repair; if `isLossAccepted`, up to `REPAIR_MS_MAX`. */
+  /**
+   * Reads the rest of the journal before this broker becomes master. Throws `DiskError` while a record
+   * awaits repair. If `isLossAccepted` is true, it stops throwing after `REPAIR_MS_MAX`.
+   */
   prepareToLead(isLossAccepted: boolean): void {
     const { clock, store } = this.#parts;
     if (this.#isMaster || !this.isOn) return;
@@ -219,7 +222,7 @@ export class MetadataJournal implements LogTable {
     throw new DiskError('Other', 'Cannot read the metadata journal: it waits for a repair');
   }
 
-  /** Skips damaged records. Otherwise a master's next snapshot would undo all later changes. */
+  /** Skips damaged records. Otherwise the next snapshot would undo the changes that follow them. */
   skipDamage(): void {
     while (this.isOn && !this.#readAll()) {
       const text = 'The metadata journal is damaged: the changes of one record are lost';
@@ -254,7 +257,7 @@ export class MetadataJournal implements LogTable {
     this.#writer.clock = { wallMs };
   }
 
-  /** Removes the queues of a deleted topic. A master with replicas waits until that is confirmed. */
+  /** Removes the queues of a deleted topic. With a journal, waits until the deletion is confirmed. */
   removeQueues(topic: string): void {
     if (topic === METADATA_JOURNAL_TOPIC) return;
     if (this.#isWriter) {
@@ -276,7 +279,6 @@ export class MetadataJournal implements LogTable {
     return this.#writer.hasNewLocks || this.#writer.locksEnd > 0;
   }
 
-  /** Writes the batched commits at the end of this turn. */
   readonly flush = (): void => {
     this.#batch?.cancel();
     this.#batch = undefined;
@@ -308,7 +310,8 @@ export class MetadataJournal implements LogTable {
   }
 
   onSafe(safeEnd: number): number {
-    // Clear `locksEnd`, so that the locks stay safe even if `safeEnd` goes back when replicas leave.
+    // Forget `locksEnd` once it is safe. `safeEnd` can go back when replicas leave, but the locks must
+    // stay safe.
     if (this.#writer.locksEnd <= safeEnd) this.#writer.locksEnd = 0;
     if (this.#queueChanges.run()) this.#parts.schedule();
     // Hold back the answer to a deletion until the queues are gone, so no later request sees them.
@@ -436,7 +439,7 @@ export class MetadataJournal implements LogTable {
     });
   }
 
-  /** Continues reading at `offset`, and makes a restart begin there or earlier. Turns the journal on. */
+  /** Turns the journal on and continues reading at `offset`. A restart will begin there or earlier. */
   #moveBackTo(offset: number): void {
     const { metadata } = this.#parts;
     metadata.ensureJournalled();
@@ -454,9 +457,9 @@ export class MetadataJournal implements LogTable {
 
   /**
    * Advances the saved journal offset, one step at each tick. A restart replays the records from that
-   * offset on, so the offset must never be ahead of the files. Nor may it be ahead of the store's
-   * checkpoint: recovery brings back the messages of a topic deleted since, and the deletion must then
-   * be replayed.
+   * offset on, so the JSON files must have all earlier changes. The store's checkpoint must be past the
+   * earlier records too: recovery brings back a topic that was deleted after the checkpoint, so the
+   * restart must replay that deletion.
    */
   *#advanceSavedOffset(): Generator<void, never> {
     const { metadata, store, tables } = this.#parts;

@@ -1,8 +1,7 @@
 /**
  * The tables whose state is in the log: metadata, delays, timers, transactions, POP and light queues.
- * Each table has its own records. All share the rules for when a master appends and answers, how a
- * replica reads, what the retention keeps, and what a truncation does
- * (docs/adr/0049-tables-in-the-log.md).
+ * Each table has its own records. This file has the rules that they share: when a master appends and
+ * answers, how a replica reads, what the retention keeps, and what a truncation does (ADR 49).
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
@@ -19,7 +18,7 @@ const DOUBTS = {
 export type Written = 'all' | 'later' | 'refused';
 
 export interface LogTable {
-  /** Appends the changes, at the end of each turn. `isAwaited`: an answer waits for them. */
+  /** Called at the end of each turn to append the changes. `isAwaited` means that an answer waits. */
   write?(isAwaited: boolean): Written;
   /** Called in each turn. Returns the log offset, at most `safeEnd`, up to which changes are applied. */
   onSafe?(safeEnd: number): number;
@@ -30,7 +29,7 @@ export interface LogTable {
   onLost?(logOffset: number): void;
 }
 
-/** `late`: the log has the change and no election can undo it, but the disk or a slave lacks it. */
+/** `late`: the sync or a slave's copy timed out. The change is logged, and no election can undo it. */
 export type Safety = 'safe' | 'late' | Failure;
 
 export interface SafetyWaiter {
@@ -44,7 +43,7 @@ interface LogTablesParts extends ReaderParts {
 
 export class LogTables {
   readonly #parts: LogTablesParts;
-  /** Newest table first: a table may change the tables that it builds on, so it writes first. */
+  /** The table added last writes first, because its write may change the tables that it builds on. */
   readonly #answers: Answers[] = [];
   readonly #readers: TableReader[] = [];
 
@@ -53,7 +52,8 @@ export class LogTables {
     parts.store.observe({ onLost: (from) => this.#onLost(from) });
   }
 
-  /** True in a group with elections. Replicas must be ready to lead, and must confirm the master. */
+  // True in a group with elections. There, replicas must keep their tables ready to become master, and
+  // the master needs the replicas' confirmation to know that it is still the master.
   get mayBeElected(): boolean {
     return this.#parts.replication.hasElections;
   }
@@ -122,7 +122,6 @@ export class LogTables {
   }
 }
 
-/** The waiters of one turn. */
 interface Batch {
   readonly waiters: SafetyWaiter[];
   readonly sinceMs: number;
@@ -162,7 +161,7 @@ export class Answers {
     this.#turn.waiters.push(waiter);
   }
 
-  /** Like `tell`, as a promise. If the result is `late`, it still resolves, unless `ifLate` is given. */
+  /** Like `tell`, as a promise. On `late`, it rejects with `ifLate()` if given, and else resolves. */
   whenSafe<T>(answer: T, ifLate?: () => Failure): Promise<T> {
     return new Promise((resolve, reject) => {
       const onSafety = (safety: Safety): void => {

@@ -5,8 +5,8 @@ import type { WholeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 
 /**
- * The born host of the broker's own records. No client has this address, so no client can forge a
- * record. A delayed message can name any topic, but it keeps the address of its sender.
+ * The born host of the broker's own records. No client has this address, so no client can forge such a
+ * record. The topic alone proves nothing: a client's delayed message can name any topic.
  */
 export const NO_CLIENT: Host = { address: Buffer.alloc(4), port: 0 };
 
@@ -31,7 +31,7 @@ export function ownRecord(
   };
 }
 
-/** Undefined if the body cannot be decoded. Clients can get messages into system topics too. */
+/** Undefined if the body cannot be decoded, as when a client got a message into a system topic. */
 export function decodeOwn<T>(codec: { decode(bytes: Buffer): T }, body: Buffer): T | undefined {
   try {
     return codec.decode(body);

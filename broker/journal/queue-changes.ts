@@ -24,10 +24,8 @@ interface QueueChange {
 
 export class QueueChanges {
   readonly #parts: JournalParts;
-  /** In the order of the log. */
   readonly #waiting = new Set<QueueChange>();
   readonly #deletions = new Set<QueueChange>();
-  /** The changes of `#waiting`, by topic. */
   readonly #byTopic = new Map<string, Set<QueueChange>>();
   /** The topics that this master has deleted, but whose deletion is not in the log yet. */
   readonly planned = new Set<string>();
@@ -97,7 +95,7 @@ export class QueueChanges {
     return true;
   }
 
-  /** Applies a topic's changes now, because a send waits. Returns whether the topic takes messages. */
+  /** Applies a topic's changes at once, for a waiting send. Returns whether the topic is open again. */
   hurry(topic: string): boolean {
     if (this.planned.has(topic)) return false;
     for (const change of this.#byTopic.get(topic) ?? []) {

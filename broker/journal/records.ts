@@ -1,4 +1,4 @@
-/** The journal's records as messages of its topic. That topic is in no table, so no client sees it. */
+/** Reads journal records, which are messages of a topic that is not listed, so no client sees it. */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { type DecodedRecord, METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, QueueStore } from '../../store/mod.ts';
@@ -7,8 +7,7 @@ import { decodeOwn, NO_CLIENT } from './own-records.ts';
 
 /**
  * Who needs a record: all brokers, a broker that repairs its files, or a broker that has no snapshot
- * yet. The value is stored in the message's flag, so that other brokers skip the record without
- * decoding it.
+ * yet. The message's flag holds this value, so that other brokers skip the record without decoding it.
  */
 export const AUDIENCE = { all: 0, repair: 1, newcomer: 2 } as const;
 export type Audience = keyof typeof AUDIENCE;

@@ -18,7 +18,7 @@ interface OpenSnapshot {
 }
 
 export class Replay {
-  /** True while the tables are changed by a record, and not by this broker. */
+  /** True while a record is applied. The journal must not write the resulting changes again. */
   isApplying = false;
   snapshot: OpenSnapshot | undefined;
   hasReadSnapshot = false;
@@ -47,10 +47,10 @@ export class Replay {
     }
   }
 
-  /** See `ReadTable`. Skips snapshots for new replicas, if they are at or after `snapshotEnd`. */
+  /** See `ReadTable`. From `snapshotEnd` on, skips the snapshots that are meant for new replicas. */
   apply(message: DecodedRecord, snapshotEnd = Number.POSITIVE_INFINITY): number | Slices {
     const { logOffset, queueOffset } = message;
-    // Abandon a snapshot with a missing record. Otherwise the keys of that record would be removed.
+    // Abandon a snapshot that lacks a record. Otherwise its end would remove the keys in that record.
     if (queueOffset !== this.#last + 1) this.snapshot = undefined;
     this.#last = queueOffset;
     if (!this.#needs(message, snapshotEnd)) return 0;
@@ -101,8 +101,8 @@ export class Replay {
         if (!named.has(key)) this.#set(row, key, undefined);
       });
     }
-    // Use the snapshot's first journal offset, so that a restart replays it until the removals are
-    // done.
+    // Give the removals the journal offset at which the snapshot begins. A restart then replays the
+    // whole snapshot if some removals are not done yet.
     const { logOffset: at, queueOffset } = snapshot.begin;
     const removal = { ends: new Map(), at, place: { logOffset, queueOffset }, isDeletion: false };
     yield* visitInSlices(end.endsSnapshot === true ? this.#parts.store.topicNames : [], (topic) => {
@@ -120,7 +120,7 @@ export class Replay {
     row.batched.delete(key);
   }
 
-  /** Applies one entry. After a bug it keeps the old value, or the entry would crash all replicas. */
+  /** Applies one entry. If a bug throws, the entry is skipped, because it would crash every replica. */
   #asLog(table: string, key: string, change: () => void): void {
     assert(!this.isApplying, 'one entry at a time');
     this.isApplying = true;

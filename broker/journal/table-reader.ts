@@ -117,7 +117,7 @@ export class TableReader {
     this.wake();
   }
 
-  /** For a master: reads at once what has just arrived, but no backlog. Returns `isCurrent`. */
+  /** For a master: reads new records at once, unless the reader is behind. Returns `isCurrent`. */
   keepUp(): boolean {
     if (this.isCurrent) return true;
     if (!this.#isBehind) this.readSlice(this.#state === 'new' ? undefined : 4 * WAITING_MAX);
@@ -163,7 +163,8 @@ export class TableReader {
    */
   #giveUp(error: unknown): void {
     if (this.#table.begin === undefined) throw error;
-    // Unwrap a `FatalError` that has a cause: it comes from a failed change. A failed sync stays fatal.
+    // A `FatalError` with a cause means that a change of the table failed, and the broker can survive
+    // that. Without a cause, as after a failed sync, the error stays fatal.
     const bug = error instanceof FatalError ? (error.cause ?? error) : error;
     this.#parts.internalErrors.contain('a table in the log', bug, { topic: this.#table.topics[0] });
     this.#state = 'new';
@@ -205,7 +206,7 @@ export class TableReader {
     return true;
   }
 
-  /** The end offset of the source's queue. Creates no topic. Restarts the reader after a deletion. */
+  /** Returns the queue's end, but creates no topic. Restarts the reader if the queue was deleted. */
   #endOf(source: Source): number {
     const { store } = this.#parts;
     const { next, queue, topic } = source;

@@ -1,7 +1,7 @@
 /**
- * The tables of metadata, each as a `Table`. A replica changes its metadata through them, whether it
- * reads the journal or polls its master. A new kind of metadata needs a `Table` here and a member in
- * `journalRecord`.
+ * Gives each kind of metadata the interface `Table`. A replica changes its metadata only through this
+ * interface, whether it reads the journal or polls its master. A new kind of metadata needs a `Table`
+ * here and a member in `journalRecord`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { JournalRecord } from '../../protocol/bodies/mod.ts';
@@ -50,7 +50,7 @@ export interface TableParts {
   readonly groupLocks: Rows['locks'] | undefined;
   /** The topics that this broker's own settings create. The master may not have them. */
   readonly ownTopics: readonly string[];
-  /** Removes the topic and what all parts keep for it, except for its queues. */
+  /** Removes the topic and all state that the broker keeps for it, except for its queues. */
   readonly dropTopic: (name: string) => void;
 }
 

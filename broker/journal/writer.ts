@@ -3,8 +3,8 @@
  * appends the values of all keys. It is written over several turns, between other changes. Each value
  * is read when it is appended, so the last record of a key is always right.
  *
- * A repair snapshot has only the tables, and is read only to repair a damaged file. Each log file gets
- * one, so that a snapshot survives the retention. Large snapshots are written less often.
+ * A repair snapshot has the tables but no queue offsets, and is read only to repair a damaged file.
+ * Each log file gets one, so that one is left when old files expire. Large snapshots are less frequent.
  */
 import { type JournalRecord, journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
@@ -23,7 +23,7 @@ import type { Table, Tables } from './tables.ts';
 const ENTRIES_PER_TURN = 256;
 /** Small, because the snapshot must open the queues of each topic. */
 const STORED_TOPICS_PER_TURN = 16;
-/** Half of what a replica accepts. `maxMessageSize` does not limit the broker's own messages. */
+/** Half of the size that a replica accepts. `maxMessageSize` does not apply to journal records. */
 const BODY_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A table, and its keys whose values differ from the log. */

@@ -11,19 +11,19 @@ const FILE_BYTES_MAX = 16 * 1024;
 const GROUPS_SHOWN_MAX = 10;
 const KEY_LINE = /^[A-Za-z\d+/]{43}=$/;
 const DISABLED_KEY = /^\s*#\s*[A-Za-z\d+/]{43}=/;
-/** Matches a key that ended up in a comment, as after `>>` to a file without a final line break. */
+/** Matches a key in a comment. That happens if `>>` appends a key to a file with no final newline. */
 const KEY_IN_COMMENT = /^[^#]*#[^\n]*[A-Za-z\d+/]{43}=/;
 const LOST_LINE = new RegExp(`^lost (${KEY_ID})$`);
 const EXPECTED = `expected ${KEY_BYTES} bytes in base64, as from \`gantry keygen\`, or "${NO_KEY}"`;
 
 export class KeyFile {
-  /** Empty if there is no key file. Until something is encrypted, that is the same as `none`. */
+  /** Empty if there is no key file. That acts like the line `none`, unless encrypted data exists. */
   readonly path: string;
-  /** In the order of the file. */
+  /** The ids of the keys, in the order of the file. */
   ids: readonly string[] = [NO_KEY];
   lostIds: readonly string[] = [];
   readonly #disk: Disk;
-  /** Includes keys that have left the file, so that dropping a key too early loses nothing. */
+  /** Also keeps keys that were removed from the file, so removing a key too early loses no data. */
   readonly #known = new Map<string, Key>();
   #text: string | undefined;
 
@@ -57,9 +57,9 @@ export class KeyFile {
   }
 
   /**
-   * Returns a reason to refuse plain text if encrypted data exists but no key file is configured. Only
-   * the line `none` turns encryption off. `usedIds` are the keys in use, and `groups` the other broker
-   * groups that use them.
+   * Returns an error text if encrypted data exists but no key file is configured. The broker must not
+   * fall back to plain text then: only the line `none` turns encryption off. `usedIds` are the keys in
+   * use, and `groups` are the other broker groups that use them.
    */
   findRefusal(usedIds: readonly string[], groups: readonly string[]): string | undefined {
     const id = this.path === '' ? usedIds.find((one) => one !== NO_KEY) : undefined;
@@ -83,7 +83,7 @@ export class KeyFile {
       : `but ${this.path} has only ${this.ids.join(', ')}. Add that key to it`;
   }
 
-  /** Returns whether the file has changed. After an error, the old keys stay. Errors quote no line. */
+  /** Returns whether the file has changed. On an error, the old keys stay. Errors never show a key. */
   reload(): boolean {
     const text = this.#read();
     if (text === this.#text) return false;
@@ -138,7 +138,6 @@ export class KeyFile {
   }
 }
 
-/** A line with a new key, and its id as a comment. */
 export function makeKeyLine(random: Random): string {
   const secret = random.bytes(KEY_BYTES);
   return `${secret.toString('base64')} # ${new Key(secret).id}`;

@@ -28,7 +28,7 @@ export const ADDED_BYTES = SALT_BYTES + TAG_BYTES;
 export type Steps<T> = Generator<'pause', T>;
 
 export class Key {
-  /** Derived from the key, so a wrong key looks like a missing key. The id is not secret. */
+  /** The id is public. It is derived from the key, so a wrong key is reported as a missing key. */
   readonly id: string;
   readonly #secret: Buffer;
 
@@ -42,7 +42,7 @@ export class Key {
     return Uint8Array.from(this.#secret);
   }
 
-  /** Returns an HMAC of a checksum. A bare checksum would let a reader test guesses of the text. */
+  /** Returns an HMAC of a checksum. A plain checksum would let anybody verify a guess of the data. */
   hide(sum: string): string {
     return createHmac('sha256', this.#derive('sums', KEY_BYTES)).update(sum).digest('hex');
   }

@@ -1,14 +1,12 @@
 /**
- * Starts services in the order that their table demands, and stops them in the reverse order.
- * Services without a required order between them start in the order of the table. The broker's
- * table is in `composition/services.ts`.
+ * Starts each service after the services that it depends on, and stops them in the reverse order.
+ * Independent services start in the order of their table. The broker's is in `composition/services.ts`.
  */
 import { assert } from '../../runtime/mod.ts';
 
 export interface Service<Name extends string> {
   /** The services that start before this one, and therefore stop after it. */
   readonly after: readonly Name[];
-  /** Absent if the service already runs, or needs no start. */
   start?(): void;
   stop?(): void | Promise<void>;
 }
@@ -21,7 +19,7 @@ export function startServices<Name extends string>(services: Services<Name>): ()
   for (const service of order) service.start?.();
   return async () => {
     for (const service of order.toReversed()) {
-      // Await only real promises, because nothing else may run between two synchronous stops.
+      // Do not await a synchronous stop, because that would let other code run before the next stop.
       const stopping = service.stop?.();
       if (stopping !== undefined) await stopping;
     }

@@ -15,9 +15,12 @@ export class BrokerRole {
   #brokerId: number;
   #isRunning = false;
   changes = 0;
-  /** True for a moment after an election, while the group's address moves its clients. */
+  /** True for a moment after a change of role, while the group address moves to the new master. */
   isNew = false;
-  /** True while this broker's site may not be the primary. A slave then serves no consumer. */
+  /**
+   * In a group with two sites: true if this broker's site is the standby, or if the broker does not
+   * know yet which site is the primary. A slave then serves no consumer.
+   */
   isStandby = false;
   readonly #masterServices: RoleService[] = [];
   readonly #slaveServices: RoleService[] = [];
@@ -36,8 +39,8 @@ export class BrokerRole {
   }
 
   /**
-   * Whether a reader must stay at `offset`, although this broker's queue begins later. A slave may have
-   * removed files that its master still has, so only a master lets a reader skip messages.
+   * Whether this slave must keep a reader at `offset`, although its own queue begins later. The master
+   * may still have the files that the slave has removed, so only a master lets a reader skip messages.
    */
   leavesToMaster(queue: { readonly wholeFrom: number }, offset: number): boolean {
     return !this.isMaster && offset < queue.wholeFrom;

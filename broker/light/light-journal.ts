@@ -2,8 +2,9 @@
  * Writes the commits and removals of light queues to the log, in one message for each turn. The store
  * applies them, on replicas too, so they are as safe as a sent message.
  *
- * A queue without an offset is read from its oldest message. So a commit may expire with the log: all
- * messages that it covers are older than the commit. With tiered storage, `Upkeep` writes it again.
+ * A commit is allowed to expire with its log file. The messages that it covers are older, so they are
+ * gone too, and a group without an offset starts at the oldest remaining message. Tiered storage keeps
+ * those messages longer, so `Upkeep` then writes the commit again.
  */
 import { Failure, LIGHT_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { inParts } from '../../runtime/mod.ts';
@@ -79,9 +80,9 @@ export class LightJournal implements LogTable {
   }
 
   /**
-   * Appends an empty record at the end of the turn, so that the journal's queue exists even on a
-   * replica too old to know light queues. After an upgrade, that queue tells the replica to search its
-   * log for light queues.
+   * Appends an empty record at the end of the turn. This creates the journal's queue even on a replica
+   * whose version does not know light queues. When that replica is upgraded and finds the queue, it
+   * searches its log for light queues.
    */
   mark(): void {
     this.#mustMark = true;
@@ -102,7 +103,6 @@ export class LightJournal implements LogTable {
     else this.#answers.tell(waiter);
   }
 
-  /** Like `tellWhenSafe`, for a handler. */
   whenSafe<T>(answer: T): T | Promise<T> {
     return this.#isSafe ? answer : this.#answers.whenSafe(answer);
   }
@@ -115,7 +115,7 @@ export class LightJournal implements LogTable {
     return isStored ? 'all' : 'refused';
   }
 
-  /** Drops the unsaved changes. Call it when this broker is no longer the master. */
+  /** Call it when this broker is no longer the master. */
   giveUp(): void {
     this.#unsaved.clear();
     this.#mustMark = false;

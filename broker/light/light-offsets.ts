@@ -1,7 +1,6 @@
 /**
- * The offsets of the groups that pull light queues. A master writes them to the log. A slave cannot
- * write to its log, so a configured slave keeps them with its other progress until its master takes
- * them.
+ * The offsets of the groups that pull light queues. A master writes them to the log. A slave cannot do
+ * that, so a slave with a configured role keeps the commits until its master fetches them.
  *
  * A reset that the group has not learned of yet is stored in the offset table of ordinary topics. So it
  * is saved and replicated like those offsets.
@@ -78,8 +77,8 @@ export class LightOffsets {
     if (queue === undefined || offset < 0 || offset > queue.maxOffset) return;
     const present = this.#journal.offsetOf(queue, group);
     if (!mayFollow(present, masterOffset, offset) || !this.#journal.hasRoom(queue, group)) return;
-    // If the message at this offset is newer than on the slave, the queue was deleted and created
-    // again.
+    // Ignore the commit if the last message that it covers is newer than the slave's newest message. In
+    // that case the queue was deleted and created again.
     if ((store.lightStoreTimeOf(queue, offset - 1) ?? 0) > lastStoreMs) return;
     this.commit(name, group, offset);
   }

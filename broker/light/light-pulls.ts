@@ -149,7 +149,7 @@ export class LightPulls {
     lostOffsets.noteAnswer({ topic, group, queueId }, connection, answer);
   }
 
-  /** The topic whose permissions and quota apply. */
+  /** The topic whose permissions and quota apply. For a lite topic, that is its parent. */
   #findTopic(name: string): Topic | undefined {
     const { topics } = this.#parts;
     const owner = splitLiteQueue(name)?.[0] ?? name;
@@ -271,7 +271,8 @@ export class LightPulls {
     { maxOffset, minOffset }: Ends,
   ): [PullStatus, number] | undefined {
     const { role, store } = this.#parts;
-    // The consumer stays at its offset: it may have read ahead at a former master, or this slave lags.
+    // Keep the consumer at its offset if the messages may still come. The consumer may have read
+    // further at a former master, or this broker may be a slave that lags.
     const mayCome = offset > maxOffset && offset <= store.light.nextOffset(name);
     const isOutside = offset < minOffset || offset > maxOffset;
     if (mayCome || (isOutside && !role.isMaster)) return ['OFFSET_FOUND_NULL', offset];

@@ -54,7 +54,7 @@ export async function openOffsetsFile(parts: OffsetsFileParts): Promise<void> {
   };
 }
 
-/** Undefined if Gantry wrote the file, even if it is damaged: other files have all its offsets. */
+/** Returns undefined for a file that Gantry wrote, even a damaged one: its offsets are only copies. */
 function readFirst(
   { runtime }: OffsetsFileParts,
   versions: readonly string[],

@@ -1,4 +1,4 @@
-/** What the parts for light queues and lite topics depend on. */
+/** The dependencies that the modules for light queues and lite topics share. */
 import type { Clock, Log } from '../../runtime/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
@@ -38,5 +38,8 @@ export interface LightParts extends TieredParts {
   readonly schedule: () => void;
 }
 
-/** One name is allowed per this many bytes of memory. A name needs about a fifth of that. */
+/**
+ * Limits the number of light queues and of subscriptions: the broker allows one for each 512 bytes of
+ * its memory. Each really needs about a fifth of that.
+ */
 export const MEMORY_PER_NAME = 512;

@@ -18,7 +18,6 @@ import { findEarliestTime, findOffsetByTime } from './tiered.ts';
 
 type Table = typeof brokerRequests;
 type BrokerHandlers = Partial<Handlers<Table>>;
-/** `name` is the name of the light queue. */
 type LightHandlers = {
   readonly [N in keyof Table]?: (
     request: Request<Table, N>,
@@ -57,7 +56,8 @@ export function withQueueHandlers(
     const choose = (request: Naming): unknown => {
       const name = findName(light.parts, request);
       if (name === undefined) return other(request);
-      // Check a group name with `@`, because `name@group` could be the key of another queue and group.
+      // Validate a group name that contains `@`. Offsets have the key `queue@group`, so such a name
+      // could reach the offset of another queue and group.
       const { consumerGroup = '' } = request.header;
       if (consumerGroup.includes('@')) requireReaderName(consumerGroup);
       return handler(request as never, name);

@@ -19,7 +19,7 @@ export interface LightQuery {
   readonly bytesMax: number;
   /** If false, the first message is returned even if it exceeds the size limit. */
   readonly mayBeEmpty?: boolean;
-  /** The retention time. A lite topic uses that of its parent. */
+  /** The retention time. A lite topic has the retention time of its parent. */
   readonly keptMs: number | undefined;
   readonly matches?: ((entry: LightEntry) => boolean) | undefined;
   /** Like `matches`, for a message that is not in the log. */

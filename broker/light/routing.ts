@@ -26,7 +26,7 @@ export interface RoutingParts extends Pick<LightParts, 'config' | 'memoryBytes' 
   readonly lightQueues: Pick<LightParts['store']['light'], 'count' | 'nextOffset'>;
 }
 
-/** Names the queue of a lite topic in `properties`. Throws a `Failure` if the message is refused. */
+/** Checks the light queues, and adds a lite topic's queue to `properties`. Throws a `Failure`. */
 export function routeToLightQueues(
   parts: RoutingParts,
   topic: string,
@@ -49,7 +49,7 @@ export function routeToLightQueues(
     const offset = parts.lightQueues.nextOffset(names[0] as string);
     properties.set(PROPERTY.INNER_MULTI_QUEUE_OFFSET, String(offset));
   }
-  // Check the size now: a waiting message gets its offsets on delivery, when it cannot be refused.
+  // Check the size now. A waiting message gets its offsets on delivery, which is too late to refuse it.
   const bytes = properties.bytes().length + ADDED_BYTES_MAX + OFFSET_BYTES_MAX * names.length;
   if (bytes <= PROPERTIES_BYTES_MAX) return;
   throw new Failure(

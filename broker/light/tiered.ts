@@ -1,4 +1,4 @@
-/** The messages of light queues that have left the log, and that tiered storage has. */
+/** Reads messages of light queues that have left the log and are now only in tiered storage. */
 import { decodeRecord } from '../../protocol/mod.ts';
 import type { Boundary, LightQueue, LightRead, QueueStore, SearchStore } from '../../store/mod.ts';
 

@@ -1,11 +1,10 @@
 /**
- * A master's periodic pass over all light queues. It removes the lite topics that are idle for too
- * long, have no message left, or have no parent. Other light queues are never removed. When all their
- * messages have expired, the pass writes their next offset to the log again, so that a new replica
- * learns of them.
+ * A master's periodic pass over all light queues. It removes a lite topic that has been idle for too
+ * long, has no message left, or has no parent. Other light queues are never removed. When all messages
+ * of such a queue have expired, the pass logs the queue's next offset, so that a new replica learns it.
  *
- * With tiered storage, the pass also writes the next offset of lite topics again, and the offsets of
- * groups that still read from the tier.
+ * With tiered storage, lite topics outlive their log records. So the pass also logs their next offsets,
+ * and the offsets of groups that still read from the tier.
  */
 import { isLiteQueue, splitLiteQueue } from '../../protocol/mod.ts';
 import { DiskError, endOfTurn, SlicedJob, type Slices } from '../../runtime/mod.ts';
@@ -25,7 +24,7 @@ export class Upkeep {
   #startMs = 0;
   /** When the last pass began, and the start of the log then. */
   #last: { readonly ms: number; readonly logStart: number } | undefined;
-  /** While the log starts at this offset, it records the end of every queue except lite topics. */
+  /** If the log still starts at this offset, `appendMissingEnds` has nothing to write. */
   #completeFrom = 0;
 
   constructor(
@@ -39,7 +38,6 @@ export class Upkeep {
     this.#job = new SlicedJob(parts.clock);
   }
 
-  /** Call it when this broker has become the master. */
   start(): void {
     this.#startMs = this.#parts.clock.monotonicMs();
     this.#last = undefined;
@@ -119,7 +117,7 @@ export class Upkeep {
     return this.#parts.store.light.nextOffset(name) === maxOffset;
   }
 
-  /** Rewrites the groups' offsets before they expire, or the groups would reread the tiered messages. */
+  /** Logs the groups' offsets again. If they expired, the groups would reread the tiered messages. */
   #commitAgain(queue: LightQueue): void {
     if (this.#parts.tiering.light === undefined || !queue.hasMessages) return;
     for (const [group] of queue.listOffsets()) {

@@ -11,7 +11,7 @@ import {
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Users } from '../users/users.ts';
 
-/** The failure for each limit. It is `FlowControl` if waiting helps, because clients then retry. */
+/** The failure for each limit. Where waiting can help, it is `FlowControl`, which clients retry. */
 const REFUSALS: Readonly<Record<TenantLimit, readonly [FailureName, unit: string]>> = {
   topics: ['NoPermission', 'topics'],
   queues: ['NoPermission', 'queues'],
@@ -32,7 +32,7 @@ export class Use {
   readonly tenant: string;
   readonly limit: TenantLimit;
   max = Infinity;
-  /** The use on this broker: the result of the last count, and what was added since. */
+  /** The use on this broker: `counted` is from the last count, and `added` has come since then. */
   counted = 0;
   added = 0;
   /** The use that other brokers have reported, if the limit applies to the sum of all brokers. */
@@ -59,10 +59,9 @@ export class Use {
 export class DiskUse {
   readonly tenant: string;
   weight = 1;
-  /** The result of the last count, and what was added since. */
   counted = 0;
   added = 0;
-  /** The parts of `counted` in journals, and in queues and index. */
+  /** Two parts of `counted`: the bytes in journals, and the bytes in consume queues and the index. */
   journals = 0;
   entries = 0;
   /** The value of `journals` at the last count in which the tenant was not far above its share. */
@@ -99,7 +98,7 @@ export class Accounts {
   #lastRefusal: Failure | undefined;
   /** Like `Use.reserved`, for all topics. */
   reservedBytes = 0;
-  /** Light queues that do not exist yet, but count because waiting messages will create them. */
+  /** Light queues that waiting messages will create. They already count against the limit. */
   reservedQueues: ReadonlySet<string> = new Set();
 
   constructor(parts: AccountParts) {
@@ -133,14 +132,14 @@ export class Accounts {
     return account || undefined;
   }
 
-  /** The tenant for which a delayed, timed or half message counts. */
+  /** The tenant whose limits a delayed, timed or half message counts against. */
   findOfWaiting(properties: PropertyLookup): Account | undefined {
     if (this.all.size === 0) return undefined;
     const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
     return this.#findLastOwner(topic) ?? this.findSender(topic, properties);
   }
 
-  /** The tenant whose share of the disk a delayed, timed or half message takes. */
+  /** The tenant whose disk share is charged for a delayed, timed or half message. */
   findPayerOfWaiting(properties: PropertyLookup): Account | undefined {
     const sender = properties.has(PROPERTY.SENDER_TENANT)
       ? this.findSender(properties.get(PROPERTY.REAL_TOPIC) ?? '', properties)
@@ -157,7 +156,7 @@ export class Accounts {
     return disk;
   }
 
-  /** The tenant of a consumer's request: by `userName` if that is a stored user, else by `name`. */
+  /** Returns the user's tenant if the user is stored, else the owner of the topic or group `name`. */
   findOfConsumer(userName: string, name: string): Account | undefined {
     return this.#parts.users.stored.has(userName)
       ? this.findOfUser(userName)

@@ -3,8 +3,8 @@
  * `queues shop%orders`. Each key counts once, with the highest amount that any broker group has for it.
  * So a topic or group that exists in one broker group can always be created in another.
  *
- * Other brokers read a list of the keys that have changed on this broker. When that list is twice as
- * long as the table, it is started again.
+ * Each broker keeps a list of its changed keys, and the other brokers read that list. When the list is
+ * twice as long as the table of keys, the broker starts a new list with all current keys.
  */
 import type { NameChanges } from '../../protocol/bodies/mod.ts';
 import type { Accounts, Use } from './accounts.ts';
@@ -19,7 +19,7 @@ type Amounts = Map<string, number>;
 export class ClusterNames {
   readonly #accounts: Accounts;
   readonly #own: Amounts = new Map();
-  /** By broker group. `unconfirmed` has the keys not seen since that group started its list again. */
+  /** By broker group. `unconfirmed` has the old keys that the group's new list has not named yet. */
   readonly #others = new Map<string, { amounts: Amounts; unconfirmed: Set<string> }>();
   #changed: string[] = [];
   /** The position of the first key in `#changed`. */

@@ -1,6 +1,6 @@
 /**
- * Recounts periodically what tenants have in the store, on masters and slaves. So the code that adds or
- * removes a message need not report it.
+ * Periodically recounts what tenants have in the store, on masters and slaves. Because of this recount,
+ * the code that adds or removes a message need not report the change.
  */
 import type { TenantLimit } from '../../protocol/bodies/mod.ts';
 import { continueSoon, DiskError, type Runtime, type Timer } from '../../runtime/mod.ts';
@@ -18,7 +18,7 @@ import {
   type WaitingParts,
 } from './waiting-messages.ts';
 
-/** The pause after a count. Counting bytes reads only what is new, so a longer pause saves little. */
+/** The pause between counts. For bytes it has a maximum, because that count reads only new records. */
 const PAUSE = { minMs: 1000, msPerItem: 0.01, ofBytesMsMax: 2000 };
 
 export interface CountParts extends WaitingParts {
@@ -146,7 +146,7 @@ export class StoreCounts {
     }
   }
 
-  /** Returns a function that applies the result. Reservations made during the count are kept. */
+  /** Counts the reserved bytes. The returned function applies them, and keeps newer reservations. */
   *#countReserved(sums: Sums): Counting<() => void> {
     const { accounts } = this.#parts;
     const changes = new Map(

@@ -14,13 +14,14 @@ import type { Account, Accounts, DiskUse } from './accounts.ts';
 const TIMES_FREE_ROOM = 4;
 /** The fraction of the disk that is divided among tenants by weight, as their guaranteed minimum. */
 const MINIMUMS = 0.0125;
-/** Retries may use this many times a limit or share, so that consumers can finish accepted messages. */
+/** Retries may exceed a limit or share by this factor, so consumers can finish accepted messages. */
 export const RETRIES_FACTOR = 2;
-/** A tenant far above its share is slowed once it adds this fraction of the disk to the journals. */
+// A tenant is "far above" its share if it uses `RETRIES_FACTOR` times that share. The broker slows such
+// a tenant once its journal records have grown by this fraction of the disk.
 const JOURNALS = 0.01;
 /** A slowed tenant gets one request each `stepMs`. `waitMsMax` is below the timeout of clients. */
 const SLOWED = { stepMs: 10, waitMsMax: 1000 };
-/** Bytes that were not measured yet may need as much again for queues, index and compacted files. */
+/** Bytes not measured yet count double, because queues, index and compacted files need space too. */
 const UNMEASURED_FACTOR = 2;
 
 export interface DiskShareParts {
@@ -50,8 +51,8 @@ export class DiskShares {
   }
 
   /**
-   * Decides which tenants are slowed. Call it after each count. If `isWhole` is false, the count may
-   * have found old records, so its increase is ignored.
+   * Decides which tenants are slowed. Call it after each count. `isWhole` is false if the count has
+   * also read old records. A higher result then does not mean new writes, so it slows no tenant.
    */
   checkJournals(isWhole: boolean): void {
     const { accounts } = this.#parts;
@@ -120,7 +121,7 @@ export class DiskShares {
     return true;
   }
 
-  /** Always false for a tenant without users, whose team has not started yet. */
+  /** Always false for a tenant that has no users yet, because its team has not started to use it. */
   #isFarAbove(payer: Account | undefined): boolean {
     if (payer === undefined || this.hasRoom(payer, RETRIES_FACTOR)) return false;
     this.#withUsers ??= this.#parts.accounts.listTenantsWithUsers();

@@ -1,4 +1,4 @@
-/** Divides the size of a record with offsets, pops, locks or settings among the tenants concerned. */
+/** Divides the size of a journal record among the tenants that its entries belong to. */
 import {
   decodeRecord,
   halvesOf,
@@ -8,7 +8,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { Account, Accounts } from './accounts.ts';
 
-/** An entry of a record, with the topic or group that it is about, or with its tenant. */
+/** An entry of a record, and what tells its tenant: a topic or group name, or the tenant's name. */
 type Item = readonly [entry: unknown, name: string | undefined, tenant?: string | undefined];
 type Entry = {
   readonly key: string;
@@ -46,7 +46,7 @@ const JOURNALS = new Map<string, (body: never) => Item[]>([
 
 const itemsOfNote = (note: { c: string }): Item[] => [[note, note.c]];
 
-/** `record` is a journal record, or a revive note of POP. Returns the bytes of each tenant. */
+/** Returns the bytes of each tenant. `record` is from a journal, or from the revive topic of POP. */
 export function divideRecord(accounts: Accounts, record: Buffer): [Account | undefined, number][] {
   const items = itemsIn(record);
   const payers = items.map(([, name, tenant]) =>

@@ -1,6 +1,6 @@
 /**
- * Slows the requests that only write to a journal, once their tenant has used up its room in the
- * journals (`limits/disk-shares.ts`). None is refused: they advance consumption, or may revoke access.
+ * Slows the requests that only write to a journal, once their tenant has written too much there
+ * (`disk-shares.ts`). Refusing them would be harmful: they let consumers advance, or revoke access.
  */
 import { type brokerRequests, PULL_FLAG } from '../../protocol/mod.ts';
 import type { FastHandler, Handlers, Request } from '../../remoting/mod.ts';

@@ -2,9 +2,9 @@
  * Counts the unexpired bytes of each tenant in the log. The count runs in the background and uses only
  * the records, so all brokers of a group agree, and deleting a topic changes nothing.
  *
- * The sums are saved, without a sync. The log is read again if the saved sums are missing or do not
- * match it, or if messages have a new owner. Bound: for each tenant, one sum for each file and each
- * period.
+ * The sums are saved to a file, without a sync. The broker reads the log again if that file is missing
+ * or does not match the log, or if messages have a new owner. Memory is bounded: each tenant has one
+ * sum for each log file and each period of time (`PERIOD`).
  */
 import { ownsName } from '../../access/mod.ts';
 import { fullCrc } from '../../protocol/mod.ts';
@@ -55,7 +55,7 @@ export class LogBytes {
   readonly #payers: Payers;
   readonly #path: string;
   readonly #files = new Map<number, FileCount>();
-  /** The prefixes by which the files were counted; undefined before the first count. */
+  /** The tenants' name prefixes that the counts are based on; undefined before the first count. */
   #prefixes: Prefixes | undefined;
   /** The files from this log offset on are always read to their end. */
   #recentStart = 0;
@@ -126,7 +126,7 @@ export class LogBytes {
       const from = file.next;
       file.next = store.logWalk.visitSome(file.next, end, visit);
       this.#isUnsaved ||= file.next >= fileEnd;
-      // Reads twice as fast as the log grows, however long the turns are.
+      // Read twice as fast as the log grows, even if turns are long: pause only when no bytes are owed.
       owedBytes = Math.max(0, owedBytes + 2 * (store.writtenEnd - seenEnd) - (file.next - from));
       seenEnd = store.writtenEnd;
       yield owedBytes > 0 ? 0 : ITEMS_A_TURN;
@@ -162,7 +162,6 @@ export class LogBytes {
     return this.#prefixes !== undefined;
   }
 
-  /** Call it before the first count. */
   load(): void {
     const { config, runtime, store } = this.#parts;
     this.#prefixes = [];

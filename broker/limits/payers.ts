@@ -1,4 +1,4 @@
-/** Finds the tenants for which a record of the log counts, from the record alone. */
+/** Decides which tenants are charged for a record of the log. Only the record itself is used. */
 import {
   isJournalTopic,
   PROPERTY,
@@ -12,7 +12,7 @@ import type { Accounts } from './accounts.ts';
 import { divideRecord } from './journal-payers.ts';
 import { copyBytesOf, WAITING_TOPICS } from './waiting-messages.ts';
 
-/** Topics whose records name their real topic. In other topics, a client can forge that property. */
+/** Only in these topics can `REAL_TOPIC` be trusted. In other topics, a client can forge it. */
 const FOR_OTHER_TOPICS = new Set([...WAITING_TOPICS, TRANSACTION_EXPIRED_TOPIC]);
 
 /** Estimates: the entries of a message in its queue and in the index, and the files of a new queue. */

@@ -1,6 +1,6 @@
 /**
- * The rates of tenants. Each broker serves its share of a rate from a credit, as for the quota of a
- * user. The shares follow the demand that brokers report to each other.
+ * Enforces the rate limits of tenants. Each broker gets a share of a rate, and enforces it with a token
+ * bucket (`credit`), as for a user's quota. The shares follow the demand that brokers report.
  */
 import type { Clock } from '../../runtime/mod.ts';
 import type { Account, Accounts, Use } from './accounts.ts';
@@ -8,7 +8,7 @@ import type { Account, Accounts, Use } from './accounts.ts';
 /** A broker keeps its share this long after it has refused a client, because the client may pause. */
 const DEMAND_MS = 3000;
 
-/** The rate that this broker asks for. After a refusal the demand is unknown, so it asks for `max`. */
+/** The rate that this broker asks for. It is `max` after a refusal, which hides the real demand. */
 export function demandOf({ counted, max, usedUpMs }: Use, nowMs: number): number {
   return nowMs - usedUpMs < DEMAND_MS && max < Infinity ? max : counted;
 }
@@ -24,7 +24,7 @@ export function shareOf(rate: number, otherDemands: readonly number[]): number {
   return left / brokers;
 }
 
-/** Limits tenants' sends or their reads. Traffic counts for the user's tenant, not the topic's owner. */
+/** Limits either sends or reads. Traffic is charged to the user's tenant, not to the topic's owner. */
 export class TenantRates {
   readonly #clock: Clock;
   readonly #accounts: Accounts;

@@ -1,10 +1,10 @@
-/** Decides whether a recall frees a timer. It does not if it is a repeat or matches no message. */
+/** Decides whether a recall frees one of a tenant's timers. A repeated or unmatched recall does not. */
 import { PROPERTY, parseProperties, recallKey, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { SearchStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { readTimed, slotOf } from '../timers/timed-message.ts';
 
-/** If more records than this have its key, a recalled message counts until its delivery time. */
+/** If this many records share a key, the recall is ignored, and the timer counts until it is due. */
 const HITS_MAX = 16;
 
 type Store = SearchStore;

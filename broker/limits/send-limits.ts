@@ -1,6 +1,6 @@
 /**
- * Charges a message to tenants. The sender's tenant pays the rate and the share of the disk. The owner
- * of the topic pays the stored bytes, a timer and light queues.
+ * Charges a message to tenants. The sender's tenant is charged for the rate and the disk share. The
+ * topic's owner is charged for the stored bytes, the timer and the light queues.
  *
  * Only requests of clients are checked here, never the copies that a broker makes of accepted messages.
  * `counts.ts` later replaces the amounts that are added here with exact ones.
@@ -53,7 +53,10 @@ export class SendLimits {
     this.#rates = new TenantRates(parts.clock, parts.accounts, 'send');
   }
 
-  /** The tenant to record as the sender. Undefined if it owns the topic, unless `mayNameOne` is set. */
+  /**
+   * The tenant to record as the message's sender. The owner of the topic needs no such record, unless
+   * `mayNameOne` says that the client may have set the sender property itself.
+   */
   findSender(topic: Named, userName: string, mayNameOne = false): string | undefined {
     const sender = this.#accounts.findOfUser(userName);
     const isOwn = topic !== undefined && this.#accounts.findOfTopic(topic) === sender;
@@ -65,7 +68,7 @@ export class SendLimits {
     return this.#accounts.all.size > 0 && sent.includes(SENDER_NAME);
   }
 
-  /** The check for the fast paths. They cannot record a sender, so it is false if that is needed. */
+  /** The check for the fast paths. Also false if a sender must be recorded, which they cannot do. */
   hasCredit(topic: Named, userName: string): boolean {
     if (this.#accounts.all.size === 0) return true;
     if (this.findSender(topic, userName) !== undefined) return false;
@@ -110,8 +113,8 @@ export class SendLimits {
 
   /**
    * Counts the timer and the new light queues of a message for `topic` that is about to be stored in
-   * `storedIn`. If a limit is reached, counts nothing and returns its `Use`. If the sender's tenant has
-   * a limit but the message has no owner to count it for, returns the limit's name.
+   * `storedIn`. Returns undefined on success. If a limit is reached, counts nothing and returns its
+   * `Use`. If the sender's tenant has a limit but no owner can be charged, returns the limit's name.
    */
   take(topic: Topic, storedIn: Topic, properties: PropertyLookup, userName: string) {
     if (this.#accounts.all.size === 0) return undefined;
@@ -126,8 +129,8 @@ export class SendLimits {
     if (this.#isFull(timers, topic, userName)) return timers;
     const full = this.#takeLightQueues(topic, properties, userName);
     if (full !== undefined) return full;
-    // Skip the owner's own transactions: most end before the next count, and they block no other
-    // tenant.
+    // Do not count a transaction of the topic's owner yet. Most transactions end before the next
+    // recount, and the owner's transactions block no other tenant.
     const isBrief = storedIn.name === HALF_TOPIC && copies === 1;
     if (!isBrief || this.#isGrantee(timers, userName)) timers.added++;
     return undefined;
@@ -143,7 +146,7 @@ export class SendLimits {
     );
   }
 
-  /** Returns `limit` if the user's tenant has it. The user then may not add items without an owner. */
+  /** Returns `limit` if the user's tenant has that limit, which items without an owner would evade. */
   #findLimited(limit: Uncounted, userName: string): Uncounted | undefined {
     const max = this.#accounts.findOfUser(userName)?.[limit].max ?? Infinity;
     return max < Infinity ? limit : undefined;

@@ -49,7 +49,7 @@ export function createShares(
   });
 }
 
-/** Charges a connection's work to its last verified user, so nobody can charge it to another user. */
+/** Charges a connection's work to its last verified user, so a forged name cannot shift the cost. */
 export function withAccounts(
   guard: Guard,
   shares: FairShares,
@@ -86,14 +86,17 @@ export function withAccounts(
   };
 }
 
-/** Guesses the next large frame's key, to verify it as it arrives. A wrong guess only costs time. */
+/**
+ * Guesses the signing key of the next large frame, to verify the frame while it arrives. A wrong guess
+ * only costs time.
+ */
 function expectKey(connection: ServerConnection, signer: KnownUser): void {
   if (connection.account?.isLimited !== true) return;
   const keys = signingKeysOf(signer);
   connection.signingKey = keys.find((key) => key !== connection.signingKey) ?? keys[0];
 }
 
-/** Charges background work to the owners of topics. Returns the function to call for a stored copy. */
+/** Charges background work to topic owners. Call the result for each copy that the broker stores. */
 export function chargeOwners(shares: FairShares, tenants: Tenants, topics: Topics) {
   const charge = (topic: string, ms: number): void => {
     const owner = shares.activeCount === 0 ? undefined : tenants.findOwner(topic);

@@ -2,8 +2,8 @@
  * The limits of tenants for topics, queues, groups and locks. The counts follow each change of these
  * tables, whoever makes it. Only requests of clients are refused.
  *
- * A group's retry and dead-letter topics, with one queue each, do not count, so a broker can always
- * create them. In return, the group counts until these topics are deleted too.
+ * A group's retry and dead-letter topics do not count, nor does the first queue of each. So a broker
+ * can always create them. In return, a deleted group still counts until these topics are deleted too.
  */
 
 import {
@@ -56,7 +56,7 @@ export class TableLimits {
     locks.onResize = (group, change) => this.#countLocks(group, change);
   }
 
-  /** Call this before reading a count. */
+  /** Recounts if names have new owners. Call it before reading a count. */
   followOwners(): void {
     if (this.#ownership !== this.#parts.accounts.ownership) this.recount();
   }
@@ -108,8 +108,7 @@ export class TableLimits {
     if (accounts.findOwner(group) === undefined || !groups.mayRead(group, topic)) return;
     requireTopicName(topic);
     const what = `Cannot forbid topic ${topic} for group ${group}`;
-    // Require an existing group, so that the limit on groups also limits the tables of forbidden
-    // topics.
+    // Require an existing group, so that the limit on groups also bounds the lists of forbidden topics.
     if (groups.find(group) === undefined) {
       throw new Failure('NoPermission', `${what}: the group does not exist. Create it first`);
     }
@@ -186,7 +185,7 @@ export class TableLimits {
     if (use !== undefined) use.counted += change;
   }
 
-  /** The group of a retry or dead-letter topic. A POP retry topic's name also has a topic after it. */
+  /** The group of a retry or dead-letter topic. In POP, a topic name follows the group name. */
   #findGroup(derived: string): string {
     const { accounts, groups, topics } = this.#parts;
     const rest = withoutMark(derived);

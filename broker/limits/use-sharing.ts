@@ -49,7 +49,7 @@ interface Peer {
 
 export class UseSharing {
   readonly #parts: UseSharingParts;
-  /** The other brokers, by id and group. They are still asked while no name server answers. */
+  /** The other brokers, by id and group. This list stays in use while no name server answers. */
   readonly #peers = new Map<string, Peer>();
   #process: string | undefined;
   #measuredMs = 0;
@@ -120,7 +120,7 @@ export class UseSharing {
       }
     }
     const asked = Array.from(this.#peers, ([key, peer]) => this.#ask(key, peer));
-    // Apply the reports now as well, so that a silent broker delays the others by one round at most.
+    // Also apply the reports before all answers are in, because a silent broker must not block updates.
     this.#applyReports();
     void Promise.all(asked).then(() => this.#applyReports());
     void visitClusterGroups(this.#parts, {

@@ -1,7 +1,7 @@
 /**
  * Counts what delayed, timed and half messages will add when they are delivered. Each record is read
- * once. A message stops counting when the progress of its queue has passed it, so deliveries need not
- * be reported.
+ * once. A message stops counting when delivery has moved past its position in the queue, so the
+ * delivering code need not report each message.
  */
 import {
   DELAY_PROPERTIES,
@@ -36,7 +36,7 @@ const LISTS = [
   { name: PROPERTY.INNER_MULTI_DISPATCH, separator: ',' },
 ];
 const ENTRY_BYTES = 20;
-/** A record takes about 15 microseconds, and three counts may each take a step in one turn. */
+/** Steps are small: a record takes about 15 microseconds, and three counts can run in the same turn. */
 const RECORDS_A_STEP = { min: 4, max: 128 };
 /** Wait times are rounded up by at most this fraction, which limits the number of sums. */
 const ROUNDING = 1 / 128;
@@ -89,7 +89,7 @@ export function copyBytesOf(size: number, properties: PropertyLookup): number {
   return bytes;
 }
 
-/** A long timer is stored again while it waits. Returns how many of these copies exist at once. */
+/** A long timer is stored again (rolled) while it waits. Returns how many such copies exist at once. */
 export function rollsToCome(
   config: WaitingParts['config'],
   properties: PropertyLookup,
@@ -226,7 +226,7 @@ export class WaitingMessages {
     }
   }
 
-  /** Whether the message will go to light queues. If not, ignore its list: nobody has validated it. */
+  /** Whether the message will go to light queues. If not, its list of queues was never validated. */
   #hasLightQueues(properties: PropertyLookup): boolean {
     const isAsked = this.#parts.config.enableLmq || properties.has(PROPERTY.LITE_TOPIC);
     return isAsked && feedsLightQueues(properties.get(PROPERTY.REAL_TOPIC) ?? '');

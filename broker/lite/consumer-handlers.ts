@@ -1,6 +1,6 @@
 /**
- * Requests of lite consumers. Requests that ordinary POP consumers also send are passed on unless they
- * name a lite topic. As in POP, a request with an expired receipt handle succeeds and changes nothing.
+ * Handles the requests of lite consumers. A request that names no lite topic goes to the ordinary POP
+ * handler. As in POP, a request with an expired receipt handle succeeds and changes nothing.
  */
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import {
@@ -162,8 +162,8 @@ async function pop(
 }
 
 /**
- * Whether this is a lite acknowledgement. A group without `lite.bind.topic` may name a lite topic too,
- * because it can get lite messages from the parent topic or as dead letters.
+ * Whether a lite consumer sent this acknowledgement. The lite topic in the header does not prove that:
+ * an ordinary group (no `lite.bind.topic`) can get lite messages from the parent or as dead letters.
  */
 export function isLite({ parts }: LiteConsumers, { consumerGroup, liteTopic }: AckHeader): boolean {
   if (!liteTopic) return false;
@@ -205,7 +205,8 @@ export function acknowledge(lite: LiteConsumers, header: AckHeader): void {
   if (isNext && wasPopped(lite, queue, target)) journal.commit(queue.name, group, offset + 1);
 }
 
-/** Whether a former master may have delivered the message: it predates the pop and is not replaced. */
+// Whether a former master may have delivered this message in the pop at `popMs`. The message must be
+// older than that pop, and must not have taken the offset of a lost message.
 function wasPopped({ parts }: LiteConsumers, queue: LightQueue, { offset, popMs }: Target) {
   if (parts.lostOffsets.isReused({ topic: queue.name, queueId: 0 }, offset)) return false;
   return (parts.store.lightStoreTimeOf(queue, offset) ?? Infinity) <= popMs;

@@ -40,7 +40,6 @@ const DONE: Outgoing = { code: responseCodes.SUCCESS };
 
 export interface FastLiteParts {
   readonly lite: LiteConsumers;
-  /** Gets the duration of each request, like the hook of the dispatcher. */
   readonly onDone: (name: string, code: number, durationMs: number) => void;
 }
 

@@ -38,7 +38,6 @@ export class LightService {
     });
   }
 
-  /** Call it when this broker has become the master. */
   start(): void {
     this.#isMaster = true;
     this.#upkeep.start();
@@ -75,7 +74,7 @@ export class LightService {
 
   /** Appends changes that may remove queues. Returns false if the store refuses. */
   remove(changes: readonly JournalChange[]): boolean {
-    // Clean up even if the store refused, because some of the changes may be in the log.
+    // Clean up first: even if the store refuses the append, some of the changes may reach the log.
     for (const [kind, name] of changes) {
       if (kind !== 'remove') continue;
       this.lite.unlock(name);

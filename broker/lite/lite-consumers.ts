@@ -239,7 +239,7 @@ export class LiteConsumers {
   }
 }
 
-/** `pops` is a copy, because a pop that goes on waiting is added to its sets again. */
+/** Pass a copy of a set of pops, because a pop that keeps waiting is added to that set again. */
 function attemptAll(pops: readonly WaitingPop[]): void {
   for (const pop of pops) if (pop.isHeld) pop.attempt();
 }

@@ -36,7 +36,7 @@ export class Subscriber {
 export class LiteClient extends Subscriber {
   readonly id: string;
   connection: ServerConnection;
-  /** Lite topics that another client has taken over, until this client stops listing them. */
+  /** Lite topics that another client took over. Each stays until this client's full list omits it. */
   readonly evicted = new Set<string>();
   /** Whether the client has named all its lite topics since this broker became the master. */
   isComplete = false;
@@ -62,7 +62,7 @@ export class LiteGroup {
   readonly clients = new Map<string, LiteClient>();
   readonly wildcard: Subscriber | undefined;
   subscriptions = 0;
-  /** The group settings that were last checked. Changed settings are a new object. */
+  /** The group settings that were last checked. A change replaces the object, so `===` detects it. */
   checkedSettings: object | undefined = {};
   readonly #names: NameIndex;
   /** The subscribers of each lite topic, by its number. Most lite topics have one subscriber. */
@@ -90,7 +90,6 @@ export class LiteGroup {
     return found instanceof Set ? [...found] : [found];
   }
 
-  /** Returns the number of the lite topic. */
   subscribe(subscriber: Subscriber, liteTopic: string): number {
     const number = this.#names.add(liteTopic);
     if (subscriber.topics.has(number)) return number;

@@ -1,5 +1,5 @@
 /**
- * How far a group is behind in its lite topics: those that it has subscribed to, or has an offset in.
+ * Measures how far a group is behind in the lite topics that it has subscribed to or has an offset in.
  * Measuring looks at every light queue, so it runs in slices.
  */
 import { groupAttribute, type LiteLag } from '../../protocol/bodies/mod.ts';
@@ -7,7 +7,7 @@ import { liteQueueOf } from '../../protocol/mod.ts';
 import type { LightQueue } from '../../store/mod.ts';
 import type { LiteConsumers } from './lite-consumers.ts';
 
-/** Metrics cache a result for this time multiplied by the number of light queues: 30 s for a million. */
+/** Metrics cache a result for this long per light queue. With a million queues, that is 30 s. */
 const KEPT_MS_PER_QUEUE = 0.03;
 
 export interface GroupLag {
@@ -53,8 +53,8 @@ export class LiteLags {
     const isKept = clock.monotonicMs() < this.#keptUntilMs;
     const measured = new Map<string, number>();
     for (const [parent, groups] of this.boundGroups()) {
-      // Skip a group that also reads the parent topic, because it already has a series with these
-      // labels.
+      // Skip a group that also reads the parent topic: a metric series with these labels already
+      // exists.
       for (const group of groups.filter((name) => !offsets.has(parent, name))) {
         let messages = isKept ? this.#kept.get(group) : undefined;
         const steps = this.measure(group, parent, 0);

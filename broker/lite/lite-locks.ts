@@ -1,7 +1,6 @@
 /**
- * The locks of popped lite topics: a group gets nothing more from a lite topic until its messages are
- * acknowledged or visible again. Locks are only in memory, so a new master delivers those messages
- * again.
+ * A pop locks a lite topic: the group gets nothing more from it until the popped messages are
+ * acknowledged or visible again. Locks are only in memory, so a new master delivers these again.
  *
  * An expired lock is kept, because it holds the count of deliveries. Bound: at `LOCKS_MAX`, expired
  * locks are dropped. If that frees no room, no more lite topics are popped.
@@ -27,7 +26,7 @@ export class LiteLocks {
   readonly #onOver: (lock: LiteLock) => void;
   readonly #byGroup = new Map<string, Map<string, LiteLock>>();
   readonly #over = new Set<LiteLock>();
-  /** No lock expires before this time. Locks are not sorted, because most are removed long before. */
+  /** No lock expires before this time. Locks are not sorted by time, because few of them expire. */
   #dueMs = Number.POSITIVE_INFINITY;
   #timer: Timer | undefined;
 

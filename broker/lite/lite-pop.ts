@@ -1,7 +1,6 @@
 /**
- * One pop of a lite consumer until its answer. The pop names no queue: it reads the lite topics that
- * are ready for its client, and locks each of them. A notification only waits until a lite topic is
- * ready.
+ * One pop of a lite consumer, from its arrival to its answer. The pop names no queue: it reads and
+ * locks the lite topics that are ready for its client. A notification is a pop that takes no messages.
  */
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -35,7 +34,10 @@ export interface LitePopRequest {
   readonly invisibleMs: number;
   readonly attemptId: string | undefined;
   readonly waitMs: number;
-  /** If true, a client whose subscriptions the broker does not know is told so at once. */
+  /**
+   * The client says that it has sent its subscriptions. If the broker does not have them, the pop ends
+   * at once with `unknownClient`.
+   */
   readonly hasSubscribed: boolean;
 }
 

@@ -1,8 +1,7 @@
 /**
- * Decides when a fully loaded broker answers its waiting pops. The broker's work depends mostly on the
- * number of pops, not of messages. So if very many pops would each get only a message or two, they wait
- * for more messages while the broker serves other requests. A pop that finds messages on arrival never
- * waits.
+ * Decides when a fully loaded broker answers its waiting pops. The load depends mostly on the number of
+ * pops, not of messages. So if very many pops would each get only a message or two, the broker delays
+ * them until more messages have arrived. A new pop that finds messages is answered at once.
  */
 import type { EndingTurn } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';

@@ -25,7 +25,7 @@ interface Member {
   readonly client: LiteClient;
 }
 
-/** Resolves when the offsets that the changes set are safe. */
+/** Applies the changes. If they set offsets, resolves only when those offsets are safe. */
 export function changeSubscriptions(
   lite: LiteConsumers,
   body: Buffer,
@@ -191,7 +191,7 @@ function addOne(
   lite.offerIfUnread(group, liteTopic);
 }
 
-/** Replaces a client's subscriptions, but skips evicted lite topics, as the list may be outdated. */
+/** Replaces a client's subscriptions. Skips `evicted` ones: the list may predate their takeover. */
 function replaceAll(lite: LiteConsumers, member: Member, liteTopics: ReadonlySet<string>): void {
   const { client, group } = member;
   for (const liteTopic of client.evicted) {

@@ -40,7 +40,7 @@ import { timing } from './options/timers.ts';
 import { transacting } from './options/transactions.ts';
 
 const topicName = /^[%|a-zA-Z0-9_-]{1,120}$/;
-/** Machine names, which may contain dots. */
+/** Allows dots, because these names are often host names. */
 const name = /^[%|a-zA-Z0-9_.-]{1,120}$/;
 const IP =
   /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}|(?=.*:.*:)[\da-fA-F:]{2,39})$/;
@@ -431,7 +431,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
   ],
 };
 
-/** The timeout that the broker asks for. It is raised if it could expire between two heartbeats. */
+/** The timeout that this broker requests for its heartbeats: at least two heartbeat intervals. */
 export function heartbeatTimeoutMs(
   config: BrokerConfig,
   option: 'brokerNotActiveTimeoutMillis' | 'controllerHeartBeatTimeoutMills',

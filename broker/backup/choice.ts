@@ -1,4 +1,4 @@
-/** Pure functions that choose the backups that a restore needs, or say why there are none. */
+/** Pure functions that choose the backups for a restore, or explain why no backup fits. */
 import { StoreError } from '../../store/mod.ts';
 import { parseTime, showTime } from '../options/times.ts';
 import type { Backup } from './catalog.ts';
@@ -15,9 +15,9 @@ export interface Wish {
 }
 
 export interface Chosen extends Span {
-  /** The last store time that is restored. */
+  /** Messages are restored up to and including this store time. */
   readonly untilMs: number;
-  /** The cluster's groups that had backups by then, apart from the groups that the wish names. */
+  /** The cluster's other groups that had a backup by `untilMs`. Excludes `group` and `setGroups`. */
   readonly otherGroups: readonly string[];
 }
 
@@ -60,14 +60,14 @@ function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backu
 }
 
 /**
- * The last backup that starts a new chain although it overlaps the log of the previous backup. Returns
- * undefined if the wish names a time. Throws a `StoreError`.
+ * Finds the last *restart*: a backup (`top`) that does not continue the previous backup (`base`),
+ * although their log offsets overlap. Returns undefined if `wish.until` is set. Throws a `StoreError`.
  */
 export function findRestart(all: readonly Backup[], wish: Wish): Span | undefined {
   if (wish.until !== '') return undefined;
   const backups = ofOneGroup(all, wish);
   for (const top of backups.filter(({ followsMs }) => followsMs === 0).reverse()) {
-    // Two brokers may take a backup of the same moment, and neither continues the other.
+    // Look for a strictly older backup, because two backups of the same moment are not a restart.
     const base = backups.findLast(({ timeMs }) => timeMs < top.timeMs);
     if (base !== undefined && top.start < base.end) return { base, top };
   }
@@ -86,7 +86,7 @@ function requireSameLog(backups: readonly Backup[], wish: Wish): void {
 /** Throws if the new broker set has fewer groups than the original, and so would lack messages. */
 function requireWholeSet(others: readonly [string, Backup[]][], base: Backup): void {
   const setOf = (group: string): string => group.replace(/\d+$/, '');
-  // Accept a group whose backups end earlier: it may have been removed from the cluster.
+  // Do not require a group whose backups stopped before `base`: it may have left the cluster.
   const forgotten = others
     .filter(([group]) => setOf(group) === setOf(base.group))
     .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)

@@ -3,9 +3,9 @@
  *
  *     CLUSTER/compacted/ID/GROUP/START_SUM    consecutive records of one queue
  *
- * START is the offset at which the log of the backup begins, and SUM the SHA-256 of the bytes. The
- * manifest lists the objects. Backups with the same START and encryption key share them; otherwise all
- * are uploaded again. As in `catalog.ts`, the name of an encrypted object has the key and a hidden SUM.
+ * START is the offset at which the log of the backup begins, and SUM is the SHA-256 of the bytes. The
+ * manifest lists the objects. Backups with the same START and encryption key share the objects. Any
+ * other backup uploads them all again. Encrypted objects are named as `catalog.ts` describes.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Bucket } from '../../bucket/mod.ts';
@@ -42,7 +42,7 @@ export interface CompactedParts {
   readonly onWritten: (bytes: number) => void;
 }
 
-/** Uploads the compacted queues for a backup of the log from `start` to `end`, after backup `before`. */
+/** Uploads the compacted queues for the backup from `start` to `end`, which continues `before`. */
 export async function uploadCompacted(
   parts: CompactedParts,
   { start, end }: Pick<Backup, 'start' | 'end'>,
@@ -63,7 +63,6 @@ export async function uploadCompacted(
   return queues;
 }
 
-/** Converts the compacted queues of a backup to the form that a store can import. */
 export function offerOf(
   bucket: Bucket,
   backup: Backup,
@@ -88,8 +87,8 @@ export function offerOf(
 }
 
 /**
- * Removes the objects that no backup needs. Keeps objects that may belong to a backup in progress:
- * those with a later start than all backups, and new objects with another encryption key.
+ * Removes the objects that no backup needs. An object stays if a backup in progress may have written
+ * it: either its START is later than that of all backups, or it is new and has another encryption key.
  */
 export async function removeUnusedCompacted(
   bucket: Pick<Bucket, 'list' | 'remove'>,

@@ -16,7 +16,7 @@ export interface Window {
   readonly untilMs: number;
 }
 
-/** The backups before (`base`) and after (`top`) a restore time; the same for an exact match. */
+/** The backups before (`base`) and after (`top`) a restore time. Both can be the same backup. */
 export interface Span {
   readonly base: Backup;
   readonly top: Backup;
@@ -54,9 +54,9 @@ export function findSpan(backups: readonly Backup[], untilMs?: number): Span | u
 }
 
 /**
- * Finds the backups and parts that are not needed to restore the `days` before the last backup. The
- * days count from that backup, not from the present, so nothing expires while backups fail. Nothing
- * after `cutoffMs` expires, because a wrong clock may have dated the last backup.
+ * Finds the backups and parts that have expired. The last `days` before the newest backup must stay
+ * restorable. The days count from that backup, not from now, so nothing expires while backups fail. A
+ * wrong clock may have dated that backup in the future, so nothing newer than `cutoffMs` expires.
  */
 export function findExpired(
   backups: readonly Backup[],
@@ -70,14 +70,16 @@ export function findExpired(
   const [limitMs, abandonedMs] = [timeBefore(days * DAY_MS), timeBefore(DAY_MS)];
   const recent = backups.filter(({ timeMs }) => timeMs > limitMs);
   const bases = new Set(recent.map(({ followsMs }) => followsMs));
-  // Always keep the newest backup before the limit. After a gap, it may be all that is left of a log.
+  // Always keep the newest backup before the limit. If no later backup continues it, it may be the only
+  // remaining copy of its messages.
   bases.add(backups.findLast(({ timeMs }) => timeMs <= limitMs)?.timeMs ?? 0);
   const isKept = ({ timeMs }: Backup): boolean => timeMs > limitMs || bases.has(timeMs);
   const byKey = Map.groupBy(backups.filter(isKept), ({ keyId }) => keyId);
   const needed = new Map(Array.from(byKey, ([keyId, kept]) => [keyId, joinRanges(kept)]));
   const isNeeded = (part: StoredPart): boolean =>
     (needed.get(part.keyId) ?? []).some(({ start, end }) => part.start < end && start < part.end);
-  // A recent part may belong to a backup in progress if it is past the last backup or has another key.
+  // Keep the parts that a backup in progress may have written. Such a part is recent, and either ends
+  // after the last backup or has another encryption key.
   const isUnderWay = (part: StoredPart): boolean =>
     (part.end > last.end || part.keyId !== last.keyId) && part.writtenMs > abandonedMs;
   return {

@@ -1,6 +1,6 @@
 /**
- * Writes the log of backups into files, up to a store time. Store times never go back within a log,
- * so the log is cut before the first later record. Every part is checked before it is written.
+ * Downloads the log from backups into files, up to a given store time. Store times never decrease
+ * within a log, so the download stops at the first newer record. Each part is verified before writing.
  */
 import type { Bucket } from '../../bucket/mod.ts';
 import { viewOf } from '../../protocol/mod.ts';
@@ -10,7 +10,7 @@ import { beginSum, linkOf, listParts, offsetName, type Part, requirePart } from 
 import type { Chosen } from './choice.ts';
 import type { Span } from './coverage.ts';
 
-/** Parts to download in parallel. Each takes several times its size until garbage collection. */
+/** Parts to download in parallel. Each uses several times its size in memory until it is collected. */
 const PARTS_AT_ONCE = 2;
 
 export interface DownloadParts {
@@ -66,7 +66,8 @@ const WHOLE = { recordBytes: 0, isCut: false };
 
 function chainOf(stored: readonly Part[], { base, top }: Span): Part[] {
   if (base.keyId !== top.keyId) {
-    // The chain for a new key starts at the start of a log file, where a part of the old chain ends.
+    // The key has changed, so join two chains. The new key's chain starts at the start of a log file,
+    // and a part of the old chain always ends exactly there.
     const older = top.start > base.start ? chainOf(stored, { base, top: base }) : [];
     return [...older.filter(({ end }) => end <= top.start), ...chainOf(stored, { base: top, top })];
   }

@@ -1,9 +1,9 @@
 /**
  * The encrypted form of the archive of `gantry backup`. This is a storage format.
  *
- * It begins with the line `gantry encrypted 1 KEY RANDOM`. Each chunk after that is a size of four
- * bytes and an encrypted text, which is valid only after this line and at its position. The archive
- * inside has a mark at its end, so its reader notices if chunks are cut off.
+ * The file begins with the line `gantry encrypted 1 KEY RANDOM`. Chunks follow, each with a four-byte
+ * size and the encrypted bytes. Decryption fails if a chunk is moved, or copied from another archive.
+ * The plain archive has an end mark, so its reader notices if the last chunks are missing.
  */
 import type { Random } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -45,7 +45,7 @@ export function* encryptArchive(
   }
 }
 
-/** Passes a plain archive through if `keys` allow it. Throws `StoreError` if the input ends early. */
+/** Also accepts a plain archive, if `keys` allow that. Throws `StoreError` if the input ends early. */
 export async function* decryptArchive(
   archive: AsyncIterable<Buffer>,
   keys: KeyFile,

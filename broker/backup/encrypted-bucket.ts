@@ -1,6 +1,6 @@
 /**
  * A bucket that encrypts each object with the key given in the object's name (`catalog.ts`). Callers
- * see plain bytes and their sizes. An object is valid only under its whole name.
+ * see plain bytes and their sizes. An object that was renamed or moved cannot be decrypted.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { type Clock, endOfTurn, type Runtime } from '../../runtime/mod.ts';
@@ -39,8 +39,8 @@ export function encryptedBucket(
       try {
         await bucket.write(name, steps ? await inTurns(clock, steps) : plain);
       } catch (error) {
-        // A bucket with object locks refuses to overwrite an interrupted backup's object. Accept equal
-        // bytes.
+        // An interrupted backup may have written this object already, and a bucket with object locks
+        // refuses to overwrite it. Ignore the error if the stored content is the same.
         const found = error instanceof BucketError && (await find(name).catch(() => undefined));
         if (!(found && found.equals(plain))) throw error;
       }

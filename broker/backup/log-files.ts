@@ -24,7 +24,7 @@ export interface LogFilesParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk'>;
   readonly pathOf: (start: number) => string;
   readonly fileBytes: number;
-  /** Reports damage to the store. Returns false if the store will not repair it from another broker. */
+  /** Tells the store that the log is damaged here. Returns true if another broker will repair it. */
   readonly onDamage: (offset: number, bytes?: number) => boolean;
   /** Maximum size of a part. A part with a single record may be larger. */
   readonly partBytes?: number;
@@ -40,9 +40,9 @@ export class LogFiles {
   }
 
   /**
-   * Reads the next part of the log before `end`. `bytes` is valid until the next call. Rejects with a
-   * `DiskError`, or with a `StoreError` if a record is damaged, because a restore would stop at that
-   * record.
+   * Reads the next part of the log, at most up to `end`. `bytes` is valid until the next call. Rejects
+   * with a `DiskError` if the read fails. Rejects with a `StoreError` if a record is damaged, because a
+   * restore could not get past that record.
    */
   async readPart(
     { start, previous }: Pick<Part, 'start' | 'previous'>,
@@ -60,7 +60,8 @@ export class LogFiles {
     let block = await this.#read(start, Math.min(left, partBytes));
     const firstBytes = block.length < BLANK_BYTES ? 0 : sizeAt(viewOf(block), 0);
     const isLarge = firstBytes > block.length && firstBytes <= left;
-    // The blank record at the end of a file has the size of the file's unused rest.
+    // Read again if the first record is larger than the block. A blank record needs no second read: its
+    // size only covers the unused rest of the file.
     if (isLarge && !isBlankAt(viewOf(block), 0)) {
       block = await this.#read(start, firstBytes);
     }
@@ -68,7 +69,10 @@ export class LogFiles {
     return { bytes: block.subarray(0, used), end: endsFile ? fileEnd : start + used };
   }
 
-  /** Whether the log contains this part. If so, all earlier bytes match too, as records carry times. */
+  /**
+   * Whether the log contains this part. If so, the log before the part is the same too: records contain
+   * their store times, so two different logs do not have an equal part.
+   */
   async has({ start, end, bytes, previous, sum }: StoredPart): Promise<boolean> {
     if (bytes > end - start) return false;
     return (await this.#sumOf(previous, await this.#read(start, bytes))) === sum;

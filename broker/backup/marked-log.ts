@@ -1,7 +1,7 @@
 /**
- * Asks the master to write a snapshot of its metadata into the log, and waits until the snapshot is
- * confirmed on this broker. A backup ends there. So a backup needs no file but the log, and even an
- * idle group has a record that shows until when the backup is complete.
+ * Marks the end of a backup: asks the master to write a metadata snapshot into the log, and waits until
+ * this broker sees the snapshot confirmed. Because of the snapshot, a backup needs no file but the log.
+ * The snapshot's time also shows up to when the backup is complete, even in an idle group.
  */
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
@@ -48,8 +48,8 @@ export async function markLog(parts: MarkParts): Promise<MarkedLog> {
     isUnchanged: () => findSnapshotTime(store, lastRecord, end) === timeMs,
     requireUnchanged: () => void requireTime(timeMs),
     hasEndOf(backup) {
-      // Find the record by its size, which is the same in all snapshots. A search of the queue would be
-      // slow, and the queue may be damaged.
+      // The last record of every snapshot has the same size, so compute its offset from `backup.end`.
+      // Searching the journal's queue would be slow, and the queue may be damaged.
       const storeMs = findSnapshotTime(store, backup.end - (end - lastRecord), backup.end);
       // If a clock was wrong, the backup's time can be later than the time of its snapshot.
       return backup.end <= end && storeMs !== undefined && storeMs <= backup.timeMs;

@@ -17,7 +17,6 @@ import {
 import { removeUnusedCompacted } from './compacted.ts';
 import { findExpired } from './coverage.ts';
 
-/** Applies the retention. Resolves with the backups that stay. */
 export async function removeExpired(
   bucket: Pick<Bucket, 'list' | 'remove'>,
   origin: Origin,
@@ -26,7 +25,8 @@ export async function removeExpired(
 ): Promise<Backup[]> {
   const expired = findExpired(backups, await listParts(bucket, origin), days, cutoffMs);
   for (const backup of expired.backups) await bucket.remove(backupKey(backup));
-  // The oldest first, so that a part which is still locked does not hold up unlocked parts.
+  // Remove the oldest first. The loop fails at the first part that the bucket's object lock still
+  // protects, and the locks of older parts end first.
   const parts = expired.parts.toSorted((one, other) => one.writtenMs - other.writtenMs);
   for (const part of parts) await bucket.remove(partKey(origin, part));
   const removed = new Set(expired.backups);

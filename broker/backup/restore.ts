@@ -36,7 +36,6 @@ export async function restore(
   disk.syncFolder(folder.slice(0, folder.lastIndexOf('/')) || '/');
 }
 
-/** Everything is on disk when it resolves. */
 async function unpack(disk: Disk, folder: string, input: Input): Promise<void> {
   let hasStore = false;
   for (;;) {

@@ -3,8 +3,8 @@
  * builds the queues and the index. When the broker first starts, it reads all other metadata from the
  * journal in the log. The store has no owner and no epochs, so a group of any name and kind can use it.
  *
- * The folder gets its final name only when all files are on disk, so no broker starts on half a
- * restore.
+ * The folder gets its final name only when all files are on disk, so a broker never starts on an
+ * incomplete restore.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
@@ -31,11 +31,10 @@ import { download, isSameLog } from './download.ts';
 import { encryptedBucket } from './encrypted-bucket.ts';
 
 export interface Restored extends Pick<Chosen, 'otherGroups'> {
-  /** The last store time that is restored. */
   readonly until: string;
 }
 
-/** Does nothing if the store has files: it was restored at an earlier start. */
+/** Does nothing if the store already has files, because an earlier start has then restored it. */
 export async function restoreAtStart(
   runtime: Runtime,
   config: BrokerConfig,
@@ -99,9 +98,9 @@ async function chooseIn(bucket: Bucket, keys: KeyFile, wish: Wish): Promise<Chos
 }
 
 /**
- * Whether a restart of the backup chain loses nothing. If two brokers took their first backups at the
- * same time, that looks like a restart after a lost disk. Only a comparison of the logs can tell the
- * two cases apart, and it needs the encryption keys of both backups.
+ * Whether a restart (see `findRestart`) is harmless. Two brokers that take their first backups at the
+ * same time cause a harmless restart. A lost disk causes one that loses messages. Only a comparison of
+ * the two logs can tell these cases apart, and it needs the encryption keys of both backups.
  */
 async function mayIgnore(bucket: Bucket, keys: KeyFile, restart: Span): Promise<boolean> {
   const [before, after] = [restart.base.keyId ?? NO_KEY, restart.top.keyId ?? NO_KEY];

@@ -1,8 +1,8 @@
 /**
- * Takes the backups of a group when they are due. It runs on every broker of the group, and keeps
- * nothing on disk: the bucket says when the last backup was. The chosen broker takes a due backup, and
- * the others watch the bucket. If two brokers take a backup at the same time, only the backup that
- * finishes first is kept.
+ * Takes the backups of a group when they are due. It runs on every broker of the group. It keeps no
+ * state on disk, because the bucket shows when the last backup was taken. One broker (see `isChosen`)
+ * takes the backup, and the others watch the bucket. If two brokers take a backup at the same time,
+ * only the backup that finishes first is kept.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -66,7 +66,7 @@ export class ScheduledBackups {
   #pauseMs = 0;
   #nextTryMs = 0;
   #scheduled = { key: '', timeMs: 0 };
-  /** The monotonic time at which the last backup appeared. */
+  /** The monotonic time at which the last backup appeared in the bucket. */
   #seenMs = 0;
   /** Undefined until the bucket has answered. */
   known: Known | undefined;
@@ -74,7 +74,7 @@ export class ScheduledBackups {
   failures = 0;
   /** A message about a key that the backups need, but that is missing from the key file. */
   missingKey: string | undefined;
-  /** The time since which a backup has been due because the keys have changed. */
+  /** When a change of the encryption keys made a backup due; `NEVER` if there was no such change. */
   #dueForKeysMs = NEVER;
 
   constructor(parts: ScheduleParts) {
@@ -92,8 +92,8 @@ export class ScheduledBackups {
   }
 
   /**
-   * When the last backup was taken. If a clock was once ahead, store times stay in the future for a
-   * while. This value is corrected for that, so that the next backup and the alert are not delayed.
+   * When the last backup was taken. After a clock has been ahead, a backup's own time can lie in the
+   * future. That would delay the next backup and the alert, so the time at which it appeared is used.
    */
   get takenMs(): number | undefined {
     const { clock } = this.#parts;
@@ -119,7 +119,7 @@ export class ScheduledBackups {
     return this.known && windowsOf(this.known.all.filter(({ keyId }) => !keys.isDropped(keyId)));
   }
 
-  /** The keys that the backups need, or will need for the time since the last backup. */
+  /** The keys that existing backups need, plus the keys that were in use since the last backup. */
   get keyIds(): readonly string[] | undefined {
     const { known } = this;
     return known && [...new Set([...known.keyIds, ...this.#parts.keys.usedSince(known.last)])];
@@ -160,7 +160,7 @@ export class ScheduledBackups {
 
   async #tick(): Promise<void> {
     const { clock } = this.#parts;
-    // The clock may have been ahead when the broker started.
+    // If the clock was ahead at startup and has been corrected, move the start time back too.
     this.#startMs = Math.min(this.#startMs, clock.wallMs());
     this.#checkKeys();
     if (this.#isBusy || this.#isSettled() || clock.monotonicMs() < this.#nextTryMs) return;

@@ -1,7 +1,7 @@
 /**
- * The headers of a backup, which is a tar archive of plain files with short names. The library
- * encodes and decodes them. Its streams are not used, because the contents of the files are read
- * and written through a `Disk`.
+ * Encodes and decodes the headers of a backup archive: a tar file of plain files with short names. The
+ * streams of the `tar` library are not used, because file contents must be read and written through a
+ * `Disk`.
  */
 import { Header } from 'tar/header';
 
@@ -28,7 +28,7 @@ export function readTarHeader(block: Buffer): TarFile | undefined {
   try {
     header = new Header(block);
   } catch {
-    // The library throws if a field is not a number in any notation.
+    // The library throws if a numeric field of the header cannot be parsed.
     return undefined;
   }
   const { cksumValid, type, path, size } = header;

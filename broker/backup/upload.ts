@@ -1,9 +1,9 @@
 /**
  * Takes one backup: adds the parts of the log that the bucket lacks, then the manifest.
  *
- * Only the bucket and this log determine where to continue. So any broker of the group continues the
- * backups of another broker, and uses the parts that an interrupted backup has left. A backup uses only
- * parts with its own key, so the first backup with a new key copies the whole log.
+ * The place to continue is found only by comparing the bucket with the local log. So any broker of the
+ * group can continue another broker's backups, and can reuse the parts of an interrupted backup. All
+ * parts of a backup have one encryption key, so the first backup with a new key copies the whole log.
  */
 import type { Bucket } from '../../bucket/mod.ts';
 import { type Key, NO_KEY } from '../keys/key.ts';
@@ -31,7 +31,7 @@ export interface MarkedLog {
   /** False if the log was truncated below `end` after it was marked. */
   readonly isUnchanged: () => boolean;
   readonly requireUnchanged: () => void;
-  /** Whether the log has the snapshot with which this backup ends. The check needs no key. */
+  /** Whether the log contains the snapshot that ends `backup`. The check needs no encryption key. */
   readonly hasEndOf: (backup: Backup) => boolean;
 }
 
@@ -46,7 +46,7 @@ export interface UploadParts {
   readonly onWritten: (bytes: number) => void;
 }
 
-/** The log offset at which a new backup starts, and the last of its parts that the bucket has. */
+/** Where a new backup starts in the log, and the last part of it that is already in the bucket. */
 interface Beginning {
   readonly start: number;
   readonly followsMs: number;
@@ -54,9 +54,9 @@ interface Beginning {
 }
 
 /**
- * `backups` are the group's backups from before `log` was marked. Resolves with undefined if another
- * broker has added a backup meanwhile. Two backups that do not continue each other would look like a
- * gap.
+ * `backups` must have been listed before `log` was marked. If another broker has added a backup since
+ * then, this function writes no manifest and resolves with undefined. Otherwise there would be two
+ * backups that do not continue each other, which would look like a gap.
  */
 export async function upload(
   parts: UploadParts,
@@ -102,7 +102,7 @@ async function findBeginning(
   { log, before }: { readonly log: MarkedLog; readonly before: Backup | undefined },
 ): Promise<Beginning> {
   if (before !== undefined) {
-    // This broker may keep older files than the broker that took the last backup.
+    // Do not start before the last backup did, even if this broker still has older log files.
     const start = Math.max(log.start, before.start);
     const whole = chainsFrom(stored, (part) => part.start === start);
     if (before.keyId !== key?.id && log.hasEndOf(before)) {

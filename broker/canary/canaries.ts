@@ -1,10 +1,10 @@
 /**
- * Tracks the groups that have a canary: the version of each consumer, and which messages it gets (ADR
- * 71).
+ * Tracks the groups that have a canary (ADR 71): which version (stable or canary) each consumer belongs
+ * to, and which messages it gets.
  *
- * The canary rule is in the attributes of the group. All state here is derived from the rule,
- * heartbeats and requests, and is kept only in memory. So on a new master, the timeout of a canary
- * starts again.
+ * The canary rule is stored in the group's attributes. This class derives its state from the rule, from
+ * heartbeats and from requests, and keeps it only in memory. So a new master restarts the timeout after
+ * which the stable version takes over the messages of a silent canary.
  */
 import {
   type CanaryRule,
@@ -50,7 +50,7 @@ interface Canary {
   readonly rule: CanaryRule;
   /** By topic: when a canary consumer was last seen. Initially the time of the first request. */
   readonly seenMs: Map<string, number>;
-  /** When the members were last searched for a canary, by topic. */
+  /** By topic: when the broker last looked for a canary consumer among the group's members. */
   readonly lookedMs: Map<string, number>;
   readonly delivered: Record<ConsumerVersion, number>;
   /** The settings that the rule was last read from. */
@@ -95,9 +95,9 @@ export class Canaries {
   }
 
   /**
-   * The consumer's version, for a request without a client id. A client with `vipChannelEnabled` uses a
-   * second connection without heartbeats. It gets the version of the members on its host, if they all
-   * agree.
+   * Finds the consumer's version for a request without a client id. A client with `vipChannelEnabled`
+   * sends requests on a second connection, which has no heartbeats and so is no member. Such a request
+   * gets the version of the members on the same host, if they all have the same version.
    */
   findVersionAt(group: string, connection: ServerConnection): ConsumerVersion | undefined {
     if (this.findRule(group) === undefined) return undefined;
@@ -164,7 +164,7 @@ export class Canaries {
     this.#byGroup.delete(group);
   }
 
-  /** Call it when this broker's role changes. Consumers may have used another broker until then. */
+  /** Call it when this broker's role changes. A canary may have been active on another broker. */
   restartTimeouts(): void {
     for (const { seenMs } of this.#byGroup.values()) seenMs.clear();
   }

@@ -1,12 +1,14 @@
 /**
  * Pulls and commits of groups that have a canary, or had a canary and have not caught up yet.
  *
- * The broker decides where a consumer reads. It moves a consumer back if it would skip messages, and
- * forward if it asks for consumed messages. This replaces the checks of `lost-offsets.ts`. The saved
- * `VersionOffsets` of a topic tell the next master to do the same. So only a master creates them, and
- * no message is skipped until they would survive a failover. They are removed when the group has
- * consumed all messages from before the canary's end. All other state is in memory; losing it only
- * causes duplicates.
+ * The broker decides where a consumer reads. It moves a consumer back if the consumer would skip
+ * messages, and forward if the consumer asks for consumed messages. This replaces the checks of
+ * `lost-offsets.ts`.
+ *
+ * The saved `VersionOffsets` of a topic tell the next master that it must steer consumers in this way
+ * too. So only a master creates them, and pulls wait until they would survive a failover. They are
+ * removed when the group has consumed all messages from before the canary's end. All other state is in
+ * memory; losing it only causes duplicates.
  */
 import type { ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, responseCodes, type WireFields } from '../../protocol/mod.ts';
@@ -26,7 +28,7 @@ import { VersionFilter } from './version-filter.ts';
 
 /** How long a consumer that was moved back may still send old commits, as in `reader-checks.ts`. */
 const STALE_COMMITS_MS = 30_000;
-/** Pulls wait only briefly, because each new pull brings a commit and notices a dead canary. */
+/** Keep long polls short: only a new pull brings a commit, or checks whether the canary has died. */
 const WAIT_MS_MAX = 1000;
 const PAUSE_MS_MIN = 2;
 const PAUSE_MS_MAX = 250;
@@ -54,7 +56,6 @@ export interface Sender {
 
 export interface AskedPull extends Sender {
   readonly offset: number;
-  /** Undefined if the pull carries no commit. */
   readonly commitOffset: number | undefined;
 }
 
@@ -72,10 +73,13 @@ interface Move {
   readonly status: 'OFFSET_RESET' | 'NO_MATCHED_MESSAGE' | 'OFFSET_FOUND_NULL';
 }
 
-/** The state of one group in one topic. Valid while its `VersionOffsets` are the same object. */
+/** The state of one group in one topic. It is dropped when the `VersionOffsets` are replaced. */
 interface Reading {
   readonly queues: Map<number, PulledQueue>;
-  /** Set until the `VersionOffsets` and first commits are replicated. Each change sets a new object. */
+  /**
+   * Set while the `VersionOffsets` or a first commit are not replicated yet. Each change sets a new
+   * object, so that `#makeSafe` notices a change that happened while it waited.
+   */
   unsafe?: object | undefined;
   /** The end offset of each queue at the time when the canary ended. */
   ends?: readonly number[] | undefined;
@@ -100,7 +104,7 @@ export class CanaryPulls {
     return this.#findVersions(group, topic, undefined) !== undefined;
   }
 
-  /** Call it when the broker's role changes: offsets given to consumers may now name other messages. */
+  /** Call it when the broker's role changes. The offsets given out may now point to other messages. */
   forgetReaders(): void {
     this.#readings = new WeakMap();
   }
@@ -114,8 +118,8 @@ export class CanaryPulls {
   }
 
   /**
-   * Returns undefined for an ordinary pull, or a promise after which the pull must be repeated. Throws
-   * a `Failure` for an unknown client.
+   * Returns undefined for an ordinary pull. If it returns a promise, the caller must wait for it and
+   * then repeat the pull. Throws a `Failure` for an unknown client.
    */
   begin(place: GroupQueue, topic: Topic, pull: AskedPull): CanaryPull | Promise<void> | undefined {
     const { canaries, consumers, offsets, role } = this.#parts;
@@ -147,8 +151,8 @@ export class CanaryPulls {
     if (this.findMode(group, topic) === undefined) return false;
     const clientId = canaries.findClientId(group, connection, fields);
     const versions = offsets.findVersions(topic, group);
-    // No message was skipped yet, so a stable consumer commits as usual. A canary's commit is ignored,
-    // because it is only the canary's initial offset.
+    // Without `VersionOffsets`, no consumer has skipped a message yet, so a stable consumer commits as
+    // usual. A canary's commit is ignored: it holds only the offset at which the canary starts.
     if (versions === undefined) return canaries.versionOf(group, clientId) === 'canary';
     const queue = this.#readingOf(versions).queues.get(queueId);
     const name = clientId ?? findPuller(queue, connection);
@@ -162,7 +166,7 @@ export class CanaryPulls {
     return true;
   }
 
-  /** Commits, and wakes waiting pulls: in an ordered group, the other version may wait for this. */
+  /** Also wakes held pulls, because in an ordered group the other version may wait for this commit. */
   #commit(queue: PulledQueue, clientId: string, offset: number | undefined): void {
     const { clock, wake } = this.#parts;
     if (offset !== undefined && queue.commit(clientId, offset, clock.monotonicMs())) {
@@ -211,8 +215,8 @@ export class CanaryPulls {
   }
 
   /**
-   * Commits the first consumer's offset for a new group, and lowers an offset that is past the end of
-   * the queue. Returns true if it has set the committed offset.
+   * Makes sure that the group has a valid committed offset. A new group gets the offset of its first
+   * pull. An offset past the end of the queue is lowered. Returns true if it has changed the offset.
    */
   #commitFirst(place: GroupQueue, offset: number, end: number): boolean {
     const { lostOffsets, offsets } = this.#parts;
@@ -265,7 +269,8 @@ export class CanaryPulls {
     if (offset < to) return { to, status: 'NO_MATCHED_MESSAGE' };
     if (!versions.some((version) => queue.hasGap(reader, version, offset))) return undefined;
     Object.assign(reader.given, { stable: 0, canary: 0 });
-    // If pulls carry no commits, the consumer may keep its old messages and commit them later.
+    // A consumer whose pulls carry no commits may keep the messages from before the move, and commit
+    // them later. Ignore such commits for a while.
     const untilMs = this.#parts.clock.monotonicMs() + STALE_COMMITS_MS;
     reader.stale = commitOffset === undefined ? { from: offset, untilMs } : undefined;
     return { to, status: 'OFFSET_RESET' };
@@ -284,8 +289,9 @@ export class CanaryPulls {
 type LockOwners = Readonly<Record<ConsumerVersion, string | undefined>>;
 
 /**
- * Whether the consumer must wait until another consumer has finished its messages. Queue locks do not
- * ensure this: each version has its own lock, and messages change version when a canary starts or ends.
+ * Whether the consumer must wait until another consumer has finished its messages. Queue locks alone do
+ * not keep the order. Each version has its own lock, and a message can pass from one version to the
+ * other when a canary starts or ends.
  */
 function mustWait(
   queue: PulledQueue,
@@ -303,13 +309,13 @@ function mustWait(
   );
 }
 
-/** Answers without messages. After a refusal, a Java client would keep asking the same slave. */
+/** An empty answer, used instead of a refusal. If refused, a Java client keeps asking this slave. */
 function nothingAt(offset: number): CanaryPull {
   const move = { to: offset, status: 'OFFSET_FOUND_NULL' } as const;
   return { move, pauseMs: PAUSE_MS_MAX, waitMsMax: 0, noteAnswer: () => undefined };
 }
 
-/** Finds the client by its host. With `vipChannelEnabled`, commits and pulls use different ports. */
+/** Finds who sent a commit. A `vipChannelEnabled` client uses a second port, so match it by host. */
 function findPuller(queue: PulledQueue | undefined, sender: ServerConnection): string | undefined {
   const isSecond = sender.listener.codes?.has(brokerRequests.PULL_MESSAGE.code) === false;
   const [first, ...others] = [...(queue?.readers ?? [])].filter(({ connection }) =>

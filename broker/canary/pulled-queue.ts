@@ -1,12 +1,12 @@
 /**
- * One queue of a pulling group with a canary: each version's progress, and what each consumer was
- * given.
+ * Tracks one queue for a group that pulls and has a canary: how far each version has consumed, and
+ * which messages each consumer has received.
  *
  * Invariant: every message before the group's committed offset is consumed. So that offset is the lower
  * of the two versions' offsets. Losing any other state causes duplicates, but skips no message.
  *
- * A consumer's own offset proves nothing, because the consumer skips the messages of the other version.
- * Its commit advances a version only as far as this broker has given it all messages of that version.
+ * A consumer skips the other version's messages, so the offset that it commits cannot be used directly.
+ * A commit advances a version only over messages that this broker has given to that consumer.
  */
 import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -17,7 +17,7 @@ import type { GroupQueue } from '../offsets/group-queue.ts';
 /** Enough for a former and a new owner of the queue in both versions, plus some departed clients. */
 const READERS_MAX = 8;
 
-/** What one client was given. Each pull creates a new `Reader`, so late answers are ignored. */
+/** What a client has received. Each pull replaces the object, so answers to older pulls are ignored. */
 export interface Reader {
   readonly clientId: string;
   readonly connection: ServerConnection;
@@ -64,7 +64,7 @@ export class PulledQueue {
     return Math.max(committed, this.#versions[version].get(queueId) ?? 0, this.stored.servedFrom);
   };
 
-  /** Notes a pull from `offset`. The client has dropped the messages that it got from `offset` on. */
+  /** Records a pull from `offset`. Assumes that the client has dropped what it got from there on. */
   beginPull(clientId: string, connection: ServerConnection, offset: number): Reader {
     const former = this.#readers.get(clientId);
     const { stable = 0, canary = 0 } = former?.given ?? {};

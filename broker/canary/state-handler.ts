@@ -43,7 +43,7 @@ export function canaryStateHandler(
           delivered: canaries.deliveredTo(group),
           topics: offsets
             .topicsOf(group)
-            // The retries of a POP group follow the phase of their topic.
+            // Leave out POP retry topics. They are always in the same phase as their original topic.
             .filter((name) => !isRetryTopic(name) || name === retryTopic(group))
             .flatMap((name) => topics.find(name) ?? [])
             .flatMap((topic) => findState(parts, group, topic) ?? []),

@@ -20,7 +20,6 @@ export interface VersionChoice {
 export class VersionFilter {
   readonly #isForCanary: RecordFilter;
   readonly #choice: VersionChoice;
-  /** Whether the properties of the last examined record could not be read. */
   #isDamaged = false;
   /** The offset at which the running read must end. */
   #end = Number.POSITIVE_INFINITY;
@@ -48,7 +47,6 @@ export class VersionFilter {
     return accepts;
   }
 
-  /** Ends an ordered read before the first message that the other version must still consume. */
   limit(read: QueueRead, offset: number): void {
     const end = Math.max(offset, this.#end);
     this.#end = Number.POSITIVE_INFINITY;
@@ -60,7 +58,7 @@ export class VersionFilter {
   #accepts(logOffset: number, size: number, offset: number): boolean {
     const { isOrdered, positionOf, versions } = this.#choice;
     const version = this.#isForCanary(logOffset, size, offset) ? 'canary' : 'stable';
-    // Accept a damaged record. The code that sends it detects the damage and repairs the queue.
+    // Let a damaged record pass, so that the sending code finds the damage and repairs the queue.
     if (this.#isDamaged) return true;
     if (offset < positionOf(version)) return false;
     if (versions.includes(version)) return true;

@@ -1,7 +1,4 @@
-/**
- * Requests of clients about themselves: heartbeats, group members, and queue locks for ordered
- * consumption.
- */
+/** Handles the heartbeats of clients, requests for a group's members, and queue locks. */
 
 import {
   type ConsumerData,
@@ -71,7 +68,7 @@ type Names =
   | 'UNLOCK_BATCH_MQ';
 
 const SCAN_MS = 10_000;
-/** Members to check in one turn. It is small, because a check may close a connection. */
+/** Members to check in one turn. Kept small, because each check may have to close a connection. */
 const MEMBERS_A_TURN = 200;
 
 export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -107,8 +104,8 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
 
     LOCK_BATCH_MQ: ({ body }) => {
       const { consumerGroup, clientId, mqSet } = lockRequest.decode(body);
-      // Half of the lock table is reserved for groups with members. Real consumers join before they
-      // lock.
+      // A group without members may only fill the lock table up to half. The rest is reserved for real
+      // consumers, which join their group before they lock.
       const allowed = parts.locksMax / (consumers.find(consumerGroup) === undefined ? 2 : 1);
       const sizeMax = Math.min(
         allowed,
@@ -116,7 +113,7 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
       );
       const version = canaries.versionOf(consumerGroup, clientId);
       const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, { sizeMax, version });
-      // Release the client's locks of the other version, in case the client has changed its version.
+      // The client may have switched between stable and canary. Release the locks of its old version.
       locks.unlock(consumerGroup, lockOKMQSet, clientId, [
         version === 'stable' ? 'canary' : 'stable',
       ]);
@@ -147,7 +144,8 @@ function heartbeat(
   const seenMs = parts.clock.monotonicMs();
   const member: Member = { clientId, connection, language, version, seenMs };
   for (const { groupName } of beat.producerDataSet) parts.producers.join(groupName, member);
-  // Without a fingerprint the heartbeat must be complete, even if it claims to be brief.
+  // A brief heartbeat has a fingerprint instead of the subscriptions. If the fingerprint is missing,
+  // treat the heartbeat as complete, whatever `withoutSub` says.
   const how = { fingerprint, isBrief: beat.withoutSub && fingerprint !== 0 };
   // Join existing groups first, so that the client is in them even if a new group is refused.
   const isNew = ({ groupName }: ConsumerData) => Number(parts.groups.peek(groupName) === undefined);
@@ -161,10 +159,7 @@ function heartbeat(
   }
 }
 
-/**
- * Closes the connections of clients that have been silent for too long, so that other members take
- * over their queues.
- */
+/** Closes the connections of silent clients, so that other members take over their queues. */
 export function watchClients(parts: ClientParts): Timer {
   return parts.clock.every(SCAN_MS, () => void sweep(parts));
 }
@@ -185,10 +180,7 @@ async function sweep(parts: ClientParts): Promise<void> {
   await locks.dropExpired();
 }
 
-/**
- * Registers one consumer of a heartbeat. Returns false if the heartbeat has only a fingerprint of the
- * subscriptions, and the broker does not know that fingerprint.
- */
+/** Registers one consumer. Returns false if the heartbeat is brief and its fingerprint is unknown. */
 function join(
   parts: ClientParts,
   consumer: ConsumerData,
@@ -197,7 +189,7 @@ function join(
 ): boolean {
   const { consumers, groups, topics } = parts;
   const config = groups.find(consumer.groupName);
-  // Like RocketMQ, ignore an unknown group that may not be created.
+  // The group does not exist and cannot be created automatically. Ignore it, as RocketMQ does.
   if (config === undefined) return true;
   const { connection } = member;
   const known = consumers.find(consumer.groupName)?.fingerprints.get(connection);

@@ -2,7 +2,10 @@
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Member } from './consumers.ts';
 
-/** Whether a slave relays the connection. At the group port, a PROXY header means a load balancer. */
+/**
+ * Whether a slave relays the connection. A slave marks it with a PROXY header. But on the group port,
+ * that header comes from a load balancer, and the client counts as direct.
+ */
 export function isRelayed(connection: ServerConnection, groupListenPort: number): boolean {
   return connection.isProxied && connection.local.port !== groupListenPort;
 }

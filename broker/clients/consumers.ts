@@ -1,9 +1,9 @@
 /**
  * The connected consumers: the members of each group and the group's subscriptions.
  *
- * Kept only in memory; after a restart, heartbeats restore it within 30 s. A member is a
- * connection: it leaves the group when the connection closes, when the client unregisters, or when
- * heartbeats stop. Listeners are notified when the members or topics of a group change, because the
+ * The data is kept only in memory; after a restart, heartbeats restore it within 30 s. Each member is
+ * one connection. It leaves the group when the connection closes, when the client unregisters, or when
+ * heartbeats stop. When the members or topics of a group change, `onChanged` is called, because the
  * members must then rebalance.
  */
 import type { ConsumerData } from '../../protocol/bodies/mod.ts';
@@ -62,7 +62,7 @@ const MEMBER_TOPICS_MAX = 32;
 
 export class Consumers {
   readonly #groups = new Map<string, ConsumerGroup>();
-  /** The groups of each connection, so that closing one does not search all groups. */
+  /** The groups of each connection. When a connection closes, only these groups need a visit. */
   readonly #joined = new Map<ServerConnection, Set<ConsumerGroup>>();
   readonly #left = new Map<string, ReadonlySet<string>>();
   readonly #onChanged: (group: ConsumerGroup) => void;
@@ -197,7 +197,7 @@ export class Consumers {
   }
 }
 
-/** Returns true if the set of topics changed. A newer expression for a topic is no such change. */
+/** Returns true if the set of topics changed. A new expression for a known topic does not count. */
 function updateSubscriptions(
   current: Map<string, Subscription>,
   next: readonly Subscription[],

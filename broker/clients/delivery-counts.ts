@@ -12,14 +12,13 @@ export interface Delivered {
   readonly group: string;
   messages: number;
   bytes: number;
-  /** Messages that the group could not consume and sent back. */
   sentBack: number;
 }
 
 export class DeliveryCounts {
   messages = 0;
   bytes = 0;
-  /** Number of pulls that returned messages, and of those that returned none. */
+  /** `found` counts the pulls that returned messages, `missed` those that returned none. */
   found = 0;
   missed = 0;
   /** The time of the slowest pull, without its wait for messages. */

@@ -1,9 +1,10 @@
 /**
- * Applies a request to create or change a group. The request replaces the group's settings. But it only
- * changes the attributes that it names, as for a topic; the other attributes stay.
+ * Applies a request to create or change a group. The request replaces all settings except the
+ * attributes. As for a topic, it changes only the attributes that it names: `+name` sets, `-name`
+ * removes.
  *
- * Unlike in RocketMQ, a name without + or - sets the attribute. So a program can read a group's
- * settings, change one, and send them all back.
+ * Unlike in RocketMQ, a plain `name` also sets the attribute. So a program can read a group's settings,
+ * change one, and send them all back.
  */
 import { GROUP_ATTRIBUTES, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName } from '../../protocol/mod.ts';
@@ -18,9 +19,9 @@ export function changeGroup(
   const before = current?.attributes ?? new Map<string, string>();
   const changes = [...request.attributes]
     .map(([name, value]) => [/^[+-]/.test(name) ? name : `+${name}`, value] as const)
-    // Skip unchanged attributes: another release may have stored some that this release would refuse.
+    // Do not validate unchanged attributes: another release may have stored some that this one refuses.
     .filter(([name, value]) => name.startsWith('-') || before.get(name.slice(1)) !== value)
-    // Apply removals last, so that they win over a value that the caller only sent back.
+    // Apply removals last. If a caller sends back `name` and adds `-name`, the removal must win.
     .sort(([a], [b]) => Number(a.startsWith('-')) - Number(b.startsWith('-')));
   const changed = changeAttributes(
     before,

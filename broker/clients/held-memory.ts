@@ -1,10 +1,10 @@
 /**
- * Limits the memory of waiting pulls and pops, which depends on their filters. The last quarter of the
- * limit is a reserve for connections that use little. A request that gets no memory is answered at
- * once.
+ * Limits the memory of held pulls and pops. Their size depends on their filters. A request that does
+ * not fit is answered at once instead of being held.
  *
- * A tenant gets at most three quarters of the memory and of the request slots that all others leave
- * free.
+ * Requests without a tenant share the first three quarters of the limit. The last quarter is a reserve,
+ * of which each connection gets only a little. A tenant may use three quarters of what all others leave
+ * free. That rule applies both to the memory and to the number of requests.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
@@ -17,7 +17,7 @@ const OWN_BYTES = 1_048_576;
 /** A tenant may use up to this many times the amount that is still free. */
 const TENANT_FACTOR = 3;
 
-/** The memory that a tenant uses, or the part of the reserve that another connection uses. */
+/** The usage of one tenant. Without a tenant: how much of the reserve one connection uses. */
 export interface Share {
   bytes: number;
   count: number;
@@ -27,7 +27,6 @@ export class HeldMemory {
   readonly #bytesMax: number;
   readonly #noteRefusal: NoteRefusal;
   readonly #shares = new WeakMap<object, Share>();
-  /** The shared count for the first three quarters of the memory. */
   readonly #common: Share = { bytes: 0, count: 0 };
   #bytes = 0;
   /** Finds the tenant of a user, or of a topic or group. Set by `limits/`. */

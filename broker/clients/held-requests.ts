@@ -1,9 +1,9 @@
 /**
  * Long polling, for pulls, pops, notifications and pops of lite topics. A request that found nothing is
- * held until the calling code releases it, it times out, or its client leaves. The calling code decides
- * only which events wake the request.
+ * held until the calling code releases it, it times out, or its client leaves. This file does the
+ * bookkeeping; the calling code decides which events wake a request.
  *
- * The number and the memory of held requests are limited; a further request must be answered at once.
+ * The number and the memory of held requests are limited. At the limit, the caller must answer at once.
  * Requests with the same deadline share a timer.
  */
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -46,7 +46,7 @@ export class HeldRequests<T extends HeldRequest> {
   readonly #byConnection = new WeakMap<ClientConnection, Set<T>>();
   #count = 0;
 
-  /** `onReleased` must remove the request from all lists through which events wake it. */
+  /** `onReleased` must remove the request from the caller's own lists of requests to wake. */
   constructor(parts: HoldingParts, countMax: () => number, onReleased: (request: T) => void) {
     this.#parts = parts;
     this.#countMax = countMax;

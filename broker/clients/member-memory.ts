@@ -1,6 +1,6 @@
 /**
- * Bounds the memory for what heartbeats register: members of groups and their subscriptions. Above the
- * bound, the connection that has registered the most loses all its registrations.
+ * Limits the memory that heartbeats can occupy with group members and subscriptions. If the limit is
+ * exceeded, the broker drops all registrations of the connection that uses the most.
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { NoteRefusal, ServerConnection } from '../../remoting/mod.ts';
@@ -44,7 +44,8 @@ export class MemberMemory {
   /** Call it after each heartbeat. Throws a `Failure` if this connection loses its registrations. */
   count({ clientId, connection }: Member, heartbeat: Buffer): void {
     const { consumers, producers } = this.#parts;
-    // A count visits all groups of the connection, so count only after enough heartbeat bytes.
+    // Counting visits all groups of the connection, which is slow. So count again only when the new
+    // heartbeats could have increased the connection's memory by an eighth.
     const added =
       (this.#uncounted.get(connection) ?? 0) + heartbeat.length * (MEMBER_BYTES / GROUP_TEXT_BYTES);
     const isDue = added >= this.#shares.bytesOf(connection) / 8;

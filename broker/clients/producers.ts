@@ -19,13 +19,13 @@ export interface OwnersPort {
 export class Producers {
   readonly owners: OwnersPort;
   readonly #groups = new Map<string, Map<ServerConnection, Member>>();
-  /** The groups of each connection, so that closing one does not search all groups. */
+  /** The groups of each connection. When a connection closes, only these groups need a visit. */
   readonly #joined = new Map<ServerConnection, Set<string>>();
-  /** Connections by client id and then by user, the earliest user first, to deliver replies. */
+  /** For delivering replies: connections by client id, then by user. Users are in order of arrival. */
   readonly #clients = new Map<string, Map<string, ServerConnection>>();
   readonly #ids = new WeakMap<ServerConnection, Set<string>>();
   readonly #transactionTopics = new WeakMap<ServerConnection, Set<string>>();
-  /** Transaction topics of clients that left, by user and id, oldest first. Kept for a reconnect. */
+  /** Transaction topics of clients that may reconnect, by user and client id. The oldest is first. */
   readonly #leftTopics = new Map<string, Set<string>>();
   /** The user of each connection's last heartbeat; empty if it was not verified. */
   readonly #userNames = new WeakMap<ServerConnection, string>();
@@ -98,7 +98,10 @@ export class Producers {
     return members && [...members.values()];
   }
 
-  /** The group's producers whose user may get the check of `half`. Any user can join a group. */
+  /**
+   * The producers that may receive the transaction check of `half`. Membership in the group is not
+   * enough, because any user can join any group.
+   */
   findDeciders(group: string, half: PropertyLookup): readonly Member[] {
     return (this.find(group) ?? []).filter(({ connection }) =>
       this.owners.mayGetCheck(this.#userOf(connection), half),

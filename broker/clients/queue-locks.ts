@@ -1,7 +1,7 @@
 /**
- * Locks for ordered consumption: at most one client at a time may consume a queue, as long as it
- * renews its lock. Brokers that can be elected save and replicate the owners, but not the renewals.
- * Other brokers forget their locks when they restart, as in RocketMQ.
+ * Locks for ordered consumption. Only one client at a time may consume a queue, and it must keep
+ * renewing its lock. In a group with elections, brokers save and replicate the owner of each lock, but
+ * not the renewals. Other brokers forget their locks when they restart, as in RocketMQ.
  *
  * The canary of a group has locks of its own, because both versions read every queue.
  */
@@ -54,7 +54,7 @@ export class QueueLocks {
     return this.#size;
   }
 
-  /** Whether all locks that the last `lock` returned were granted before the last `noteAllSafe`. */
+  /** Whether the last call of `lock` only renewed locks that the replicas know (see `noteAllSafe`). */
   get wasRenewal(): boolean {
     return this.#lastGrantHeld <= this.#safeGrants;
   }
@@ -91,8 +91,8 @@ export class QueueLocks {
       this.#lastGrantHeld = Math.max(this.#lastGrantHeld, grant);
       if (isFree) {
         this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
-        // Replicate the owner again: during a long pause, another master may have granted the expired
-        // lock.
+        // Replicate the owner even if it is the same as before. While this broker was frozen, another
+        // master may have given the expired lock to a different client.
         this.#changed(group, key, true);
       } else lock.renewedMs = now;
       held.set(key, queue);

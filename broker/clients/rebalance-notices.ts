@@ -1,10 +1,9 @@
 /**
  * Notifies the members of a group of changes, so that they rebalance.
  *
- * The notice is sent after a short delay and covers all changes until then, because many members
- * often join at once. The delay also ensures that a new client first gets the answer to its
- * heartbeat: the Java client holds a lock until then, and would skip the heartbeat that must follow
- * the rebalance.
+ * The notice is sent after a short delay, so that one notice covers many members that join at once. The
+ * delay also lets the answer to a new client's heartbeat arrive first. The Java client holds a lock
+ * until that answer arrives. If it rebalanced earlier, it would skip the heartbeat that must follow.
  */
 import { clientRequests } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';

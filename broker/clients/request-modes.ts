@@ -5,7 +5,6 @@ import { changeState } from '../../runtime/mod.ts';
 import { Changes } from '../metadata/recent-changes.ts';
 
 export class RequestModes {
-  /** By topic and group. */
   readonly #modes = new Map<string, Map<string, RequestModeSetting>>();
   isUnsaved = false;
   /** Keys are `topic@group`. */

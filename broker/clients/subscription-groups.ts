@@ -1,7 +1,4 @@
-/**
- * The settings of consumer groups, stored in `subscriptionGroup.json`. A group is created when it
- * is first used, unless that is switched off.
- */
+/** The settings of consumer groups, stored in `subscriptionGroup.json`. */
 
 import {
   type DataVersion,
@@ -17,7 +14,7 @@ import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { RecentChanges } from '../metadata/recent-changes.ts';
 import { NO_LIMIT, type TableLimit } from '../metadata/table-limit.ts';
 
-/** Read bit in the forbidden table: the group must not read the topic. */
+/** The bit in `#forbidden` that forbids a group to read a topic. */
 const READ_FORBIDDEN = 4;
 
 export type WantedGroup = Pick<SubscriptionGroupConfig, 'groupName' | 'retryQueueNums'>;
@@ -56,7 +53,7 @@ export class SubscriptionGroups {
     return this.#groups.keys();
   }
 
-  /** Finds a group without creating it, for requests that must refuse unknown groups. */
+  /** Unlike `find`, never creates the group. */
   peek(group: string): SubscriptionGroupConfig | undefined {
     return this.#groups.get(group);
   }
@@ -101,7 +98,7 @@ export class SubscriptionGroups {
 
   setReadable(group: string, topic: string, readable: boolean): void {
     changeState(() => {
-      // A copy, because an answer that is being encoded may still read the former table.
+      // Change a copy, because an answer that is being encoded may still read the old map.
       const topics = new Map(this.#forbidden.get(group));
       const bits = topics.get(topic) ?? 0;
       const next = readable ? bits & ~READ_FORBIDDEN : bits | READ_FORBIDDEN;
@@ -131,10 +128,10 @@ export class SubscriptionGroups {
     this.#moved(group);
   }
 
-  /** On a slave that polls: takes over the version of the master's table. */
+  /** Adopts the version of the master's table. Used by a slave that polls its master for metadata. */
   adoptVersion(version: DataVersion): void {
     if (isSameVersion(version, this.#version)) return;
-    // Copy the version: a new object makes pulls check their group again.
+    // Use a new object. Pulls compare it with the one they cached, and then check their group again.
     this.#version = { ...version };
     this.isUnsaved = true;
   }
@@ -148,7 +145,6 @@ export class SubscriptionGroups {
     for (const [group, topics] of forbiddenTable) this.#forbidden.set(group, new Map(topics));
   }
 
-  /** The content of `subscriptionGroup.json`, also sent to tools and replicas. */
   toBody(): SubscriptionGroupTable {
     return {
       dataVersion: this.#version,

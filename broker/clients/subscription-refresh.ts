@@ -1,12 +1,12 @@
 /**
  * Asks a consumer for its subscriptions if its heartbeat is missing. Otherwise its pulls would be
- * refused until the next heartbeat, for up to 30 seconds. A Java client leaves out the heartbeat
+ * refused until the next heartbeat, for up to 30 s. A Java client skips a heartbeat in two cases:
  *
- * - on a new connection, if it knows the broker by a name;
- * - after a rebalance, which gives its subscriptions a new version, if another heartbeat is on its way.
+ * - It has opened a new connection to a broker that it knows by a host name.
+ * - A rebalance gave its subscriptions a new version while another heartbeat was under way.
  *
- * An answer adds only topics that the client has pulled, because only those have passed the access
- * check. Bound: one question for each connection and existing group.
+ * From the answer, the broker takes only the topics that the client has pulled, because only those have
+ * passed the access check. At most one question is open for each connection and existing group.
  */
 import { consumerRunningInfo } from '../../protocol/bodies/mod.ts';
 import { type Command, clientRequests, responseCodes } from '../../protocol/mod.ts';
@@ -47,7 +47,10 @@ export class SubscriptionRefresh {
     this.#parts = parts;
   }
 
-  /** Calls `ask` if the connection is not a member. Its pulls may use another member's subscription. */
+  /**
+   * Calls `ask` if the connection pulls without being a member. Such pulls can succeed with another
+   * member's subscription, so no refusal would trigger the question.
+   */
   askIfStranger(reading: Reading, connection: ServerConnection): void {
     const members = this.#parts.consumers.find(reading.group)?.members;
     if (members?.has(connection) === false) void this.ask(reading, connection);
@@ -86,7 +89,7 @@ export class SubscriptionRefresh {
       if (answer.code !== responseCodes.SUCCESS || connection.closed) return false;
       return this.#take(answer, group, topics, connection);
     } catch (error) {
-      // `refusalFor` reports an internal error without a crash. The next heartbeat brings the same
+      // `refusalFor` only reports the error. The answer can be dropped: the next heartbeat has the
       // data.
       if (!(error instanceof NetworkError)) {
         connection.refusalFor('the answer of a consumer', error);

@@ -1,8 +1,8 @@
 /**
  * A consumer's subscription to a topic, by a tag expression or by an expression about properties.
  *
- * The broker compares only the hash codes of tags, which queue entries contain. If two tags have
- * the same hash, the client separates them.
+ * The broker compares only the hash codes of tags, because queue entries contain only those. If two
+ * tags have the same hash, the client filters out the unwanted messages.
  */
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
 import { type Int64, javaHash, parseTagExpression } from '../../protocol/mod.ts';
@@ -39,7 +39,7 @@ export function tagSubscription(
   };
 }
 
-/** A subscription by an expression about properties, which is read when messages are pulled. */
+/** A subscription that filters by properties. The expression is parsed later, during pulls. */
 export function propertySubscription(
   stated: Pick<Subscription, 'topic' | 'expression' | 'expressionType' | 'version'>,
 ): Subscription {

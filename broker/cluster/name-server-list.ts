@@ -1,7 +1,4 @@
-/**
- * Which name servers a broker registers with: those of `namesrvAddr`, all addresses of its host
- * names, or those that an address server lists.
- */
+/** Finds a broker's name servers: in `namesrvAddr`, by a DNS lookup, or from an address server. */
 import { usesAddressServer } from '../../config/mod.ts';
 import {
   askAddressServer,
@@ -28,7 +25,6 @@ export class NameServerList {
     return this.#findSource() === undefined ? this.#config.namesrvAddr : this.#found;
   }
 
-  /** Like `addresses`, but does a lookup if no address is known yet. */
   async find(): Promise<readonly Address[]> {
     return this.addresses.length > 0 ? this.addresses : ((await this.#findSource()?.find()) ?? []);
   }
@@ -37,7 +33,7 @@ export class NameServerList {
     return this.#config.namesrvAddr.length > 0 || usesAddressServer(this.#config);
   }
 
-  /** Reports the list, and each change of it. Call it again when `namesrvAddr` has changed. */
+  /** Calls `onChange` with the list, and after each change. Call it again if `namesrvAddr` changes. */
   follow(onChange: (addresses: readonly Address[]) => void): void {
     this.stop();
     const take = (addresses: readonly Address[]): void => {

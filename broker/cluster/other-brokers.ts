@@ -1,8 +1,6 @@
 /**
- * Asks other brokers about the parts of logical queues that they hold. Their addresses come from the
- * name servers, and are looked up again after a broker did not answer.
- *
- * The client is created when it is first needed, which on most brokers is never.
+ * Sends requests to other brokers, for example about their parts of a static topic. A broker's address
+ * comes from the name servers, and is looked up again if the broker does not answer.
  */
 import {
   brokerMemberGroupAnswer,
@@ -28,7 +26,6 @@ export class OtherBrokers {
   readonly #runtime: Runtime;
   readonly #nameServers: NameServerList;
   #client: RemotingClient | undefined;
-  /** Addresses by broker name. */
   readonly #known = new Map<string, string>();
 
   constructor(runtime: Runtime, nameServers: NameServerList) {
@@ -107,7 +104,6 @@ export class OtherBrokers {
     return address;
   }
 
-  /** Applies `find` to each name server's route of the topic, and returns the first result. */
   #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
     const { client } = this;
     const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;

@@ -12,7 +12,7 @@ import type { Registration } from '../registration/registration.ts';
 import type { BrokerParts } from './components.ts';
 import type { BrokerHandlers } from './requests.ts';
 
-/** Turns `enableSlaveActingMaster` off in a group that elects its master. RocketMQ accepts both. */
+/** Turns `enableSlaveActingMaster` off if the group has elections. RocketMQ allows setting both. */
 export function preferElections(log: Log, config: BrokerConfig): void {
   if (!config.enableSlaveActingMaster || !hasElections(config)) return;
   const reason = 'enableSlaveActingMaster has no effect: the group elects a new master';
@@ -21,7 +21,7 @@ export function preferElections(log: Log, config: BrokerConfig): void {
   Object.assign(config, { enableSlaveActingMaster: false });
 }
 
-/** Returns the handlers of the other parts, extended or replaced by the handlers of `acting/`. */
+/** Returns `others` plus the handlers of `acting/`, which replace some of them. */
 export function addActingMaster(
   parts: BrokerParts,
   registration: Registration,

@@ -1,8 +1,7 @@
 /**
- * Creates the parts of a broker and connects them, but does not start them. Only the files that combine
- * parts see `BrokerParts`; each part gets its dependencies by name (`tools/tidy/bags.ts`).
- *
- * Where a lower part must call a higher part, it gets a function. Such a function is called a port.
+ * Creates the parts of a broker and connects them, but does not start them. Only the files that connect
+ * parts may use `BrokerParts`. Every other part lists the dependencies that it needs, which
+ * `tools/tidy/bags.ts` checks. If a part must call a higher layer, it is given a function: a *port*.
  */
 
 import { type MetricsRegistry, meter, showInternalErrors } from '../../metrics/mod.ts';
@@ -69,7 +68,6 @@ export interface PartsOptions extends CorePorts {
   readonly openBucket?: OpenBucket;
   readonly openTierThreads?: OpenTierThreads | undefined;
   readonly version?: string | undefined;
-  /** Set if this process has restored the store. */
   readonly restored?: Restored | undefined;
 }
 
@@ -251,7 +249,8 @@ function createTenantUse(base: Base, core: Core, transactions: Transactions) {
     halves: transactions.halves,
   });
   const shown = { accounts, connections, sharing, tableLimits, users };
-  // A slave may have got a retry topic before its group.
+  // Count again after a role change. As a slave, this broker may have received a retry topic before the
+  // group that it belongs to.
   role.onChange(() => tableLimits.recount());
   return {
     handlers: useHandlers(shown),

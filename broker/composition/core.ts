@@ -47,7 +47,6 @@ export interface CorePorts {
   readonly dropTopic: (name: string) => void;
 }
 
-/** The objects that exist before any part of the broker is created. */
 export interface Base {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
@@ -170,7 +169,8 @@ function repairFromOthers(
   { replication, role, site }: Core['group'],
 ): void {
   const { brokerClusterName: clusterName, brokerId, brokerName } = config;
-  // If a master has no journal, it never had a slave, so no other copy of the log exists.
+  // `undefined` means that the other brokers are unknown. But a master without a journal has never had
+  // a slave, so the answer for it is an empty list.
   const findRegistered = async () =>
     (await others.findMembers({ brokerName, clusterName }, brokerId)) ??
     (brokerId === 0 && !store.topicNames.has(METADATA_JOURNAL_TOPIC) ? [] : undefined);
@@ -206,7 +206,7 @@ function createStoring(
     isShared: () => shares.isShared,
     onCopy: chargeOwners(shares, users.tenants, topics),
     isAccepting: runtime.network.isAccepting,
-    // `inSyncReplicas` and `allAckInSyncStateSet` can be changed while the broker runs.
+    // Ignore `inSyncReplicas` and `allAckInSyncStateSet` here, because they can change at run time.
     waitsForSafety:
       config.flushDiskType === 'SYNC_FLUSH' ||
       config.brokerRole === 'SYNC_MASTER' ||
@@ -237,7 +237,7 @@ export function sourceOf(config: BrokerConfig): Source {
   return { role: 'broker', cluster: config.brokerClusterName, instance };
 }
 
-/** One queue lock is allowed per this many bytes of memory. A lock needs far less. */
+/** The broker allows one queue lock for every 2 KiB of its memory. A lock itself needs far less. */
 const MEMORY_PER_LOCK = 2048;
 
 function createClients(
@@ -254,7 +254,7 @@ function createClients(
   role.onChange(() => {
     canaries.restartTimeouts();
     if (!role.isMaster || config.groupListenPort === 0) return;
-    // Trigger a rebalance. It makes clients notice that the former master is gone and drop their pulls.
+    // Trigger a rebalance, so that clients notice the new master and drop their pulls to the old one.
     for (const group of consumers.all()) rebalances.changed(group);
   });
   const producers = new Producers(new Owners(config, users));

@@ -16,14 +16,13 @@ export function forgetTopic(parts: BrokerParts, topic: Topic): void {
     forgetInTables(parts, topic);
     parts.light.forgetTopic(name);
     parts.journal.removeQueues(name);
-    // Not awaited: if POP's journal misses this change, POP sees on its next load that the topic is
-    // gone.
+    // No need to wait. If POP fails to record this change, it finds the topic missing at its next load.
     void parts.delivery.pop.restart((queue) => queue.topic === name);
     for (const group of readers) removePopRetries(parts, group, name);
   });
 }
 
-/** On a replica: its master has deleted the topic. The caller removes the queues. */
+/** Called on a replica after its master has deleted the topic. The caller removes the queues. */
 export function dropTopic(parts: BrokerParts, name: string): void {
   const { offsets, topics } = parts.tables;
   const topic = topics.find(name);
@@ -64,7 +63,7 @@ export async function forgetGroup(
   }
   const prefix = popRetryTopicV1(name, '');
   for (const topic of offsets.topicsOf(name)) {
-    // The group may have an offset only in the retry topic.
+    // For a POP retry topic, pass its original topic, in which the group may have no offset.
     removePopRetries(parts, name, topic.startsWith(prefix) ? topic.slice(prefix.length) : topic);
   }
   removeRetriesOfTenant(parts, name);
@@ -76,7 +75,7 @@ export async function forgetGroup(
   );
 }
 
-/** Removes the retry topic, which would count against the tenant's group limit. Dead letters stay. */
+/** Removes a tenant's retry topic, because it counts against the group limit. Dead letters stay. */
 function removeRetriesOfTenant(parts: BrokerParts, group: string): void {
   const { accounts, offsets, topics } = parts.tables;
   const retries = accounts.findOwner(group) && topics.find(retryTopic(group));
@@ -91,12 +90,12 @@ function removePopRetries(parts: BrokerParts, group: string, topic: string): voi
   const ambiguous = popRetryTopicV1(group, topic);
   for (const name of [popRetryTopic(group, topic), ambiguous]) {
     const retries = topics.find(name);
-    // If a name contains `_`, the retry topic of another group may have the same name.
+    // Two groups can share the name of a retry topic: `a` popping `b`, and `a_b` pulling, for example.
     const isShared =
       offsets.hasOthers(name, group) ||
       (name === ambiguous && groups.peek(`${group}_${topic}`) !== undefined);
-    // Remove the topic if this group is its only owner. Otherwise a pulling group whose retry topic has
-    // the same name could read the messages.
+    // If all messages belong to this group, remove the topic even if its name is shared. Otherwise the
+    // pulling group with the same retry topic could read them.
     const wouldLeak = parts.config.authorizationEnabled && retryOwners.isOnlyOwner(name, group);
     if (retries === undefined || (isShared && !wouldLeak)) continue;
     topics.remove(name);

@@ -148,10 +148,7 @@ function createTransactions(base: Base, core: Core): Transactions {
   });
 }
 
-/**
- * Makes the store keep the log files that delayed messages, timed messages and replicas still need.
- * Tables that delay answers register themselves.
- */
+/** Makes the store keep the log files that delayed messages, timed messages and replicas still need. */
 export function keepLogFor(
   store: MessageStore,
   { group, logTables }: Core,
@@ -163,8 +160,8 @@ export function keepLogFor(
 }
 
 /**
- * These services start in this order and stop in reverse order: all need the tables of the journal, and
- * POP reads the state of the timers.
+ * Registers the services that run only in one role. The order matters: all need the journal's tables,
+ * and POP reads the state of the timers. They start in this order and stop in reverse order.
  */
 export function runWithRole(core: Core, delivery: Delivery): void {
   const { role, replication } = core.group;

@@ -1,4 +1,4 @@
-/** The table of fast handlers. A request that they decline goes to its handler in `requests.ts`. */
+/** The table of fast handlers. If one declines a request, the handler in `requests.ts` takes it. */
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { FastHandler } from '../../remoting/mod.ts';
 import { whileJournalRoom } from '../limits/journaled-requests.ts';

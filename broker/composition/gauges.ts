@@ -1,8 +1,8 @@
 /**
- * Gauges whose values exist anyway and are read at each scrape.
+ * Gauges that are computed at each scrape from data that the broker keeps anyway.
  *
- * Gauges with a value for each topic, group or client are generators, so that the scrape can pause
- * between any two values. They yield `undefined` for work that gives no value.
+ * A gauge with a value for each topic, group or client is a generator, so that the scrape can pause
+ * between any two values. The generator yields `undefined` to allow a pause without giving a value.
  */
 
 import type { HistogramSeries } from '../../metrics/mod.ts';
@@ -58,7 +58,7 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
 
 type Out = Pick<Delivered, 'topic' | 'group' | 'messages' | 'bytes'>;
 
-/** RocketMQ's other request queues. Gantry handles these requests at once, so it reports 0. */
+/** RocketMQ reports the length of these request queues. Gantry has no such queues, and reports 0. */
 const withoutQueue = [
   'ack',
   'admin',
@@ -100,7 +100,7 @@ function observeTraffic({ metrics, delivered, storing: { sent: counts } }: Broke
   metrics.rocketmq_messages_in_total.observe(sent(({ count }) => count));
   metrics.rocketmq_throughput_in_total.observe(sent(({ sum }) => sum));
 
-  /** The delivery of delayed messages is shown as a consumer of the topic in which they wait. */
+  /** Shows the delivery of delayed messages as if a consumer group were reading the delay topic. */
   const delayed = (): Out => ({
     topic: SCHEDULE_TOPIC,
     group: 'SCHEDULE_CONSUMER',

@@ -9,7 +9,7 @@ import { LOG_KINDS } from '../replication/log-kinds.ts';
 import { Replication, type ReplicationParts } from '../replication/replication.ts';
 import type { Site } from '../site/site.ts';
 
-/** How long `role.isNew` is true. The group address drops connections to a former master sooner. */
+/** How long `role.isNew` stays true. It outlasts `FORMER_MS`, when clients leave a former master. */
 const NEW_ROLE_MS = 300;
 
 export interface ReplicaGroup {

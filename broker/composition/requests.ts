@@ -98,7 +98,7 @@ export function handlersOf(
   return withBrokerNameCheck({ brokerName, clock, topics: parts.tables.topics }, handlers);
 }
 
-/** Answers the requests that are held for a client which has left the connection. */
+/** Answers the held requests of a connection that its client no longer uses. */
 export function releasePolls(parts: BrokerParts, connection: ClientConnection): void {
   const { delivery, light, pulling } = parts;
   for (const { held } of [pulling.polling, delivery.pop.polls, light.lite]) {
@@ -180,7 +180,6 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   };
 }
 
-/** Requests of the other brokers of the group, of controllers and of name servers. */
 function replicaGroupHandlers(parts: BrokerParts, registration: Registration): BrokerHandlers {
   const { replication, site } = parts.group;
   const isFromBroker = (command: Command): boolean =>
@@ -378,7 +377,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
   });
 }
 
-/** Changes settings without a request, and without writing them to the file. */
+/** Applies settings that do not come from an admin request. The config file stays unchanged. */
 export function takeOverSettings(
   parts: BrokerParts,
   registration: Registration,

@@ -1,10 +1,10 @@
 /**
- * The services of a broker, and what each must start after. They stop in the reverse order
- * (`lifecycle/`), so a service stops while the services in its `after` still run.
+ * The services of a broker. `after` lists the services that must start before a service. They stop in
+ * the reverse order (`lifecycle/`), so the services in `after` still run while a service stops.
  *
- * A clean stop only saves work that recovery would otherwise do: if the process is killed while it
- * stops, nothing is lost. The store and the ports are opened before the other services start, because
- * opening them takes time and can fail.
+ * Nothing is lost if the process is killed while it stops: a clean stop only shortens the next start.
+ * The store and the ports are opened before the other services start, because opening them takes time
+ * and can fail.
  */
 import { Failure } from '../../protocol/mod.ts';
 import type { RemotingServer } from '../../remoting/mod.ts';
@@ -51,40 +51,40 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     timerFiles: { after: ['journal'], start: () => timers?.open(), stop: () => timers?.close() },
     logTables: { after: ['journal'], start: () => logTables.start(), stop: () => logTables.stop() },
     statistics: { after: ['store'], start: () => counts.start(), stop: () => counts.stop() },
-    // The server stops before these two, so that no request changes a saved table or uses a closed
-    // client.
+    // The server stops before `logTables` and `otherBrokers`. Otherwise a request could change a table
+    // that is already saved, or use a closed client.
     server: { after: ['logTables', 'otherBrokers'], stop: () => server.close() },
     userSharing: { after: ['server'], start: () => users.start(), stop: () => users.stop() },
     tenantUse: { after: ['server'], start: () => use.start(), stop: () => use.stop() },
     telemetry: { after: ['server'], ...exportsOf(parts) },
     intake: { after: ['userSharing', 'tenantUse', 'telemetry'], stop: () => intake.stop() },
-    // The master redirects readers to this broker until the service `role` stops.
+    // Stops after `role`, because until then the master keeps redirecting consumers to this broker.
     zoneReads: { after: ['intake'], stop: () => zoneReads.stop(parts.runtime.clock) },
-    // The services of a master or a slave. A master delivers from the timer files.
+    // Runs the services of a master or a slave. A master needs the timer files to deliver messages.
     role: {
       after: ['zoneReads', 'timerFiles', 'replicationClient'],
       start: () => role.start(),
       stop: () => role.stop(),
     },
-    // Stops before `role`, which disconnects the slaves, because waiting sends need the slaves.
+    // Stops before `role`, because `role` disconnects the slaves, and pending sends still need them.
     pendingAnswers: { after: ['role'], stop: () => waitForAnswers(parts) },
     membership: {
       after: ['pendingAnswers'],
       start: () => replication.elections.start(),
       stop: () => replication.stop(),
     },
-    // A stopping broker first leaves the routes, so that clients use other brokers. A broker without a
-    // role must not be in any route, so with elections, the first `onMaster` starts the registration.
+    // A stopping broker leaves the routes early, so that clients use other brokers. A broker without a
+    // role must not be in any route. So with elections, the first `onMaster` starts the registration.
     registration: {
       after: ['membership'],
       start: () => (replication.hasRole ? registration.start() : undefined),
       stop: () => registration.stop(),
     },
-    // These services stop before the first step that waits: their clients get an answer at once, and
-    // they store no more messages that `pendingAnswers` would have to wait for.
+    // The following services stop before any step that takes time. So their clients get an answer at
+    // once, and they store no new messages that `pendingAnswers` would have to wait for.
     coldReads: { after: ['registration'], stop: () => coldReads.stop() },
     pop: { after: ['registration'], stop: () => void pop.finish() },
-    // Stops before `coldReads`, because a released pull may then wait for the limit of cold reads.
+    // Stops before `coldReads`, because a pull that is released here may wait again in `coldReads`.
     longPolling: { after: ['coldReads'], stop: () => polling.giveUpAll() },
     transactions: { after: ['registration'], stop: () => transactions.stop() },
     timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
@@ -98,12 +98,12 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
       start: () => void (clientSweep = watchClients(parts.clients)),
       stop: () => clientSweep?.cancel(),
     },
-    // Once `admission` stops, new messages are refused, and so are waiting pops when `pop` wakes them.
+    // Once `admission` has stopped, new messages are refused. So are the held pops that `pop` wakes.
     admission: {
       after: ['pop', 'longPolling', 'transactions', 'timerDelivery', 'delayLevels', 'clientSweep'],
       stop: () => admission.stop(),
     },
-    // A master hands over first, while everything still works.
+    // This is the first step of a stop: a master hands over its role while everything still works.
     handOver: { after: ['admission', 'gauges', 'statistics'], stop: () => handOver(parts) },
   });
 }
@@ -126,13 +126,14 @@ function closeStore({ group, store }: BrokerParts): Promise<void> {
 }
 
 function saveMetadata({ journal, store, tables }: BrokerParts): void {
-  // If the save failed, force a recovery: older versions replay the journal only after a crash.
+  // If the save failed, make the next start run a recovery. Older versions of Gantry restore the
+  // metadata from the journal only during a recovery.
   if (!tables.metadata.stop() && journal.isOn) store.requireRecovery();
 }
 
 /**
- * Waits until the senders of stored messages have their answers, which may need a sync. The progress
- * of delayed messages needs a sync too; without it, the last ones would be delivered again.
+ * Waits until the senders of stored messages have their answers, which may need a sync. Also waits
+ * until the progress of delayed messages can be saved, or the last ones would be delivered twice.
  */
 async function waitForAnswers(parts: BrokerParts): Promise<void> {
   const { runtime, tables, storing, delivery, journal } = parts;

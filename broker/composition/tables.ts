@@ -68,7 +68,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const modes = new RequestModes();
   const orders = new OrderTable();
   const locks = new QueueLocks(clock);
-  // An elected master inherits the locks. With configured roles, each broker grants its own.
+  // With elections, a new master takes over the locks. With configured roles, they are not shared.
   const groupLocks = hasElections(config) ? locks : undefined;
   const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
   const users = new Users(new ConfiguredUsers(runtime, config), new StoredPasswords(runtime, keys));
@@ -80,7 +80,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   );
   metadata.load();
   warnOfJavaUsers(runtime, config.storePathRootDir, users);
-  // Existing topics keep the settings of the operator.
+  // Create only the missing topics, so that an administrator's changes to the others are kept.
   const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
   topics.putAll(missing);
   if (!metadata.hasAllTopics) restoreTopics(topics, store, log);

@@ -2,8 +2,8 @@
  * The delivery progress of each delay level: the queue offset of the next message, stored in
  * `delayOffset.json` in RocketMQ's format.
  *
- * Invariant: the file is never ahead of the delivered messages that are on disk and confirmed. So after
- * a crash or an election, some messages are delivered again and none is lost.
+ * Invariant: the file holds only *settled* progress, whose delivered copies are on disk and confirmed.
+ * So after a crash or an election, some messages are delivered again, but none is lost.
  */
 import type { DataVersion, DelayOffsetTable } from '../../protocol/bodies/mod.ts';
 import type { Watermarks } from '../../store/mod.ts';
@@ -15,12 +15,12 @@ type Offsets = Map<number, number>;
 export class DelayProgress {
   readonly #wallMs: () => number;
   #version: DataVersion = noVersion;
-  /** Progress by level, according to the log. */
+  /** Progress by level, counting only the delivered copies that are written to the log. */
   readonly #delivered: Offsets = new Map();
   /** On a master: progress by level, including delivered copies that the log may still lose. */
   readonly #appended: Offsets = new Map();
   #hasMoved = false;
-  /** The progress at the time when the log ended at `logEnd`. It waits until that offset is safe. */
+  /** Progress that waits to be settled. It is settled when the log is safe up to `logEnd`. */
   #settling: { readonly offsets: Offsets; readonly logEnd: number } | undefined;
   #settled: Offsets = new Map();
   isUnsaved = false;
@@ -75,7 +75,6 @@ export class DelayProgress {
     this.#hasMoved = false;
   }
 
-  /** Whether all progress may be saved. */
   get isSettled(): boolean {
     return this.#settling === undefined && !this.#hasMoved;
   }
@@ -93,7 +92,7 @@ export class DelayProgress {
     this.#settling = undefined;
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;
-    // Settle later progress at once, because an idle broker may have no further turn.
+    // Repeat for progress that was made meanwhile, because an idle broker may get no further turn.
     this.settle(watermarks);
   }
 
@@ -104,7 +103,6 @@ export class DelayProgress {
     for (const [level, offset] of offsetTable) this.#delivered.set(level, offset);
   }
 
-  /** The content of `delayOffset.json`, also sent to replicas. */
   toBody(): DelayOffsetTable {
     return { dataVersion: this.#version, offsetTable: this.#settled };
   }

@@ -1,4 +1,4 @@
-/** Delivers delayed messages while it runs. */
+/** Delivers delayed messages, with one `DelayedQueue` for each delay level. */
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import { firstWaiting } from './delay-topic.ts';
 import { DelayedQueue, type DelayedQueueParts } from './delayed-queue.ts';

@@ -1,7 +1,7 @@
 /**
  * Delayed messages wait in RocketMQ's delay topic. It has one queue per delay level, so the first
- * message of a queue is always the next one due. Properties of a waiting message contain its real
- * topic and queue; everything else is unchanged.
+ * message of a queue is always the next one due. A waiting message has its real topic and queue in its
+ * properties, and is otherwise unchanged.
  */
 import { Failure, PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import { type ConsumeQueue, type LogStore, TOPIC_BYTES_MAX } from '../../store/mod.ts';
@@ -15,14 +15,13 @@ export interface Target {
   readonly queueId: number;
 }
 
-/** The queue in which a message is stored, and the properties that it gets there. */
 export interface Destination {
   readonly topic: Topic;
   readonly queueId: number;
   readonly properties: Buffer;
 }
 
-/** The first offset from `from` on that may have a message. Check `isIntact` before skipping it. */
+/** The first offset at or after `from` that may have a message. Check `isIntact` before skipping it. */
 export function firstWaiting(store: LogStore, queue: ConsumeQueue, from: number): number {
   // A damaged entry can make `minOffset` too high by one, which would hide a message.
   const hidden = queue.minOffset - 1;
@@ -44,7 +43,6 @@ export class DelayTopic {
     return this.#delaysMs().length;
   }
 
-  /** The delay of a level. For a level that no longer exists, the longest delay. */
   delayMs(level: number): number {
     return (
       this.#delaysMs()[level - 1] ?? this.#delaysMs().reduce((one, other) => Math.max(one, other))
@@ -53,8 +51,8 @@ export class DelayTopic {
 
   /**
    * Decides where a message for `target` is stored. If the message has the property DELAY, it goes to
-   * the delay topic, and `properties` are changed. Throws if the message could wait but never be
-   * delivered.
+   * the delay topic, and `properties` are changed. Throws if the name of the real topic is too long for
+   * a record, because the message could then never be delivered.
    */
   route({ topic, queueId }: Target, properties: PropertyList): Destination {
     const level = Math.min(delayLevelOf(properties), this.levels);

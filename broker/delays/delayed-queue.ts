@@ -1,6 +1,6 @@
 /**
- * Delivers the messages of one delay level in order, each one as soon as it is due and never
- * earlier, by storing a copy in its real topic.
+ * Delivers the messages of one delay level in order. To deliver a message means to store a copy in its
+ * real topic. That happens as soon as the message is due, and never earlier.
  *
  * It sleeps until the first message is due. Progress is recorded when the copies are in the log. If
  * the log loses a copy, the message is delivered again.
@@ -52,7 +52,7 @@ export interface DelayedQueueParts {
 
 type Route = (properties: PropertyList) => Destination | undefined;
 
-/** Longest sleep, because the wall clock may be changed meanwhile. */
+/** Sleeps are kept this short, because the wall clock may be changed during a sleep. */
 const SLEEP_MS_MAX = 1000;
 const RETRY_MS = 100;
 
@@ -77,10 +77,9 @@ export class DelayedQueue {
     this.#ifLoaded = parts.store.coldReader.openReader(() => this.#isStopped || this.#sleep(0));
     this.#level = level;
     this.#elapsed = new ElapsedDelay(clock, () => delayTopic.delayMs(level));
-    // If the queue ends before the saved offset, continue at its end. Otherwise new messages would
-    // be skipped.
+    // If the queue ends before the saved offset, continue at its end, or new messages would be skipped.
     const { nextOffset } = delayTopic.queueOf(level);
-    // A new master's queue may not show all messages of its log yet.
+    // Use `nextOffset`, not `maxOffset`: a new master may not have dispatched its whole log yet.
     this.#next = Math.min(progress.next(level), nextOffset);
     if (this.#next < progress.next(level)) progress.move(level, this.#next);
   }
@@ -119,7 +118,7 @@ export class DelayedQueue {
     for (let count = 0; this.#next < queue.maxOffset; count++) {
       const entry = this.#entry;
       queue.entries(this.#next, COPIES_PER_TURN.messages, entry);
-      // An entry that is not a message is a placeholder for one that was lost with a part of the log.
+      // Instead of a message, an entry can be a placeholder for a message that the log has lost.
       const isMessage = entry.count > 0 && entry.isMessage(0);
       if (count >= copiesOfTurn(this.#parts.intake) || store.appendedEnd >= logEndMax) {
         this.#timer?.cancel();
@@ -155,7 +154,10 @@ export class DelayedQueue {
     );
   }
 
-  /** Logs a bug and returns undefined. Otherwise the message would crash each new master in turn. */
+  /**
+   * Catches and logs errors. Otherwise a message that triggers a bug would crash one master after
+   * another. Returns undefined after a bug, so that the caller postpones the message.
+   */
   #attempt(offset: number, logOffset: number, route: Route): number | undefined {
     try {
       return this.#copy(offset, logOffset, route);
@@ -180,8 +182,8 @@ export class DelayedQueue {
       this.#passOver();
       return 0;
     }
-    // Advance before storing: during the append, the log may report earlier messages as lost, which
-    // sets `#next` back.
+    // Increment `#next` before storing. During the append, the log may report earlier copies as lost.
+    // That lowers `#next`, and a later increment would skip a message.
     this.#next++;
     const copy = copyOf(message, destination);
     if (storeMessage(intake, copy) !== 'stored') {
@@ -235,7 +237,10 @@ export class DelayedQueue {
     return this.#elapsed.hasPassed(message.queueOffset, maxOffset) ? 0 : waitMs;
   }
 
-  /** Whether a former master's log still has the copy. A later truncation resets the progress. */
+  /**
+   * Whether a copy is still in the log after this broker has stopped being master. It then counts as
+   * delivered: if the log is truncated later, the progress is reset anyway.
+   */
   #isStillInLog(logEnd: number): boolean {
     return this.#isStopped && logEnd <= this.#parts.store.writtenEnd;
   }
@@ -246,7 +251,6 @@ export class DelayedQueue {
     return store.isIntact(delayTopic.queueOf(this.#level), offset);
   }
 
-  /** Skips an entry with nothing to deliver, unless the queue must be repaired first. */
   #skip(): number {
     const isIntact = this.#isIntact(this.#next);
     if (isIntact) this.#passOver();
@@ -278,7 +282,7 @@ export class DelayedQueue {
     const { name, queueId } = real;
     const topic = topics.forDelivery(name);
     if (topic.unsupported === undefined) return { topic, queueId, properties: properties.bytes() };
-    // The message keeps waiting for a broker that supports this type of queue.
+    // This broker does not support the topic's queue type. Keep the message for a broker that does.
     return this.#longestDelay(properties);
   };
 

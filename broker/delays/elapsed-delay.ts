@@ -1,6 +1,7 @@
 /**
- * Finds messages that have waited for their full delay, independently of the wall clock. A clock that
- * is set back would hold messages for that much longer, because store times never go back.
+ * Finds messages that have waited for their full delay, using only the monotonic clock. If the wall
+ * clock is set back by an hour, messages would otherwise wait an hour longer: store times never
+ * decrease.
  *
  * This class records the end of the queue. One delay later, all messages before that end have waited
  * long enough. So a message is held for at most two delays, and none is delivered early.
@@ -19,7 +20,6 @@ export class ElapsedDelay {
     this.#noted.atMs = clock.monotonicMs();
   }
 
-  /** Whether the message at `offset` has waited for its full delay. */
   hasPassed(offset: number, queueEnd: number): boolean {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#noted.atMs >= this.#delayMs()) {

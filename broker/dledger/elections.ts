@@ -1,7 +1,7 @@
 /**
- * Elections by Raft among the brokers (`enableDLegerCommitLog`). The commit log is Raft's log: terms
- * are its epochs, and the commit index is its confirm offset. After each event of Raft, in this order:
- * the vote is saved, the broker takes its role, the messages are sent.
+ * Elections by Raft among the brokers (`enableDLegerCommitLog`). The commit log serves as Raft's log: a
+ * Raft term is an epoch, and Raft's commit index is the confirm offset. After each Raft event, the
+ * broker first saves its vote, then takes its role, and then sends Raft's messages.
  */
 import { brokerReplicas } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -19,14 +19,14 @@ import { VoteFile } from './vote-file.ts';
 
 const ELECTION_TICKS = 40;
 const HEARTBEAT_TICKS = 4;
-/** After this long without a master, the broker logs what the group waits for. */
+/** After this long without a master, the broker logs a warning that says what an election needs. */
 const WARN_TICKS = 5 * ELECTION_TICKS;
 /**
- * After this many ticks, a broker may lead although it lacks the snapshot of the metadata. So it can
- * replace a master that cannot send the snapshot.
+ * A broker that lacks the metadata snapshot normally avoids becoming leader. After this many ticks it
+ * stops avoiding that, so that it can replace a master that cannot send the snapshot.
  */
 const INSTALL_TICKS_MAX = 2 * ELECTION_TICKS;
-/** The first term of a new group is the number of seconds since this time. Epochs have 31 bits. */
+/** A new group's first term counts the seconds since 2020, not 1970, because epochs have 31 bits. */
 const TERMS_BEGIN_MS = Date.UTC(2020, 0);
 const STAND_BACK_MS = 300_000;
 const POLL_MS = 2;
@@ -46,12 +46,12 @@ export class DledgerElections implements Elections {
   readonly #unsaved: SampledWarning;
   readonly #noMaster: SampledWarning;
   readonly #tickMs: number;
-  /** Whether the config file says `SLAVE`. It is kept here, as elections overwrite `brokerRole`. */
+  /** Whether the config file says `SLAVE`. This is a copy, because elections change `brokerRole`. */
   readonly #wasSlave: boolean;
   #isStarted = false;
   /** Until this time, this broker becomes the master only if no other broker does. */
   #standsBackUntilMs = Number.NEGATIVE_INFINITY;
-  /** The term of the leader that this broker is or follows; undefined without one. */
+  /** The term in which this broker leads or follows a leader; undefined while there is no leader. */
   #termOfRole: number | undefined;
   #leaderlessTicks = 0;
   #installTicks = 0;
@@ -104,14 +104,15 @@ export class DledgerElections implements Elections {
 
   async listen(open: OpenPort): Promise<void> {
     const take = (message: StreamMessage): void => {
-      // While its log is damaged, the broker campaigns only to learn from the answers who can repair
-      // it.
+      // A broker with a damaged log ignores all messages but heartbeats, so it cannot win. It campaigns
+      // only because the answers show which brokers can repair its log.
       if (this.#replication.store.damagedTail.isOpen && message.kind !== 'heartbeat') return;
       this.#run(() => this.#raft.step(message));
     };
     const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
     this.#replication.atStop?.push(() => server.close());
-    // Open the replication port now. A master without it would be re-elected, but confirm nothing.
+    // Open the replication port now, so that a failure stops the start. A master without this port
+    // would be elected again and again, but could confirm nothing.
     const logPort = await this.#replication.replicas.holdPort();
     this.#replication.atStop?.push(() => logPort.close());
   }
@@ -139,7 +140,8 @@ export class DledgerElections implements Elections {
 
   #openLog(): Vote {
     const { epochs, state, store } = this.#replication;
-    // After a crash without a checkpoint, we cannot tell whether log files were removed.
+    // Record that the log may have lost records. That is also assumed after a crash that left no
+    // checkpoint, because the broker then cannot tell whether log files were removed.
     const { lacksCheckpoint, wasCrash, wasOwnCrash } = store.facts();
     const hasLostAll = store.writtenEnd === 0 && epochs.last !== undefined;
     if (hasLostAll || (wasCrash && (lacksCheckpoint || !wasOwnCrash))) state.noteLack('lost');
@@ -147,10 +149,9 @@ export class DledgerElections implements Elections {
     epochs.cutAt(store.writtenEnd);
     epochs.adoptTerms(store);
     const vote = this.#file.load(this.#position.lastTerm);
-    // The store is new, or may replace a lost one.
+    // The store is new. It may replace a lost one, so assume that records are missing.
     if (vote.isBehind === true) state.noteLack('lost');
-    // Clear `exit` and `lone`. Raft does not need them: the terms show which records came from the
-    // group.
+    // Raft needs neither `exit` nor `lone`, because the terms show which records came from the group.
     state.note({ exit: undefined, lone: undefined });
     return vote;
   }
@@ -178,13 +179,13 @@ export class DledgerElections implements Elections {
     return new StreamRaft(options, log, vote);
   }
 
-  /** The end of the log for Raft. Unwritten bytes count, as they are acknowledged in the same turn. */
+  /** The end of the log for Raft. It includes staged bytes, which are acknowledged in this turn. */
   get #position(): LogPosition {
     const { appendedEnd } = this.#replication.store;
     const last = appendedEnd === 0 ? undefined : this.#replication.epochs.at(appendedEnd - 1);
     const lastTerm = last?.epoch ?? PLAIN_EPOCH;
-    // If logs from before Raft have equal length, the old master wins: a slave may lack old files and
-    // new tables.
+    // When a group switches to Raft and the logs have equal length, the former master must win, because
+    // a slave may lack old log files and recent metadata. So a former slave reports one byte less.
     const losesTie = this.#wasSlave && lastTerm === PLAIN_EPOCH && appendedEnd > 0;
     return { lastIndex: appendedEnd - Number(losesTie), lastTerm };
   }
@@ -231,7 +232,7 @@ export class DledgerElections implements Elections {
     const termOfRole = isLeader || leader !== undefined ? term : undefined;
     if (termOfRole === this.#termOfRole || store.damagedTail.isOpen) return;
     this.#termOfRole = termOfRole;
-    // Even a full broker may lead, because Raft has let the brokers with free disk campaign first.
+    // Lead even with a full disk. Brokers with free space have already had their chance to campaign.
     const mayUseReserve = true;
     if (leader !== undefined) {
       runtime.log.info('This broker is a slave', { leader, term });

@@ -25,7 +25,7 @@ type Header = RequestHeader<typeof dledgerRequests, 'DLEDGER_RAFT_MESSAGE'>;
 
 export class RaftPort {
   readonly #peers: readonly Peer[];
-  /** The brokers that have sent a message, by their ids. */
+  /** The other brokers from which a Raft message has arrived, by their ids. */
   readonly heard = new Map<string, Master & { readonly connection: object }>();
   readonly #replication: Replication;
   readonly #header: Header;
@@ -81,9 +81,9 @@ export class RaftPort {
   }
 
   /**
-   * Refuses a sender with other settings. Brokers with different lists of peers would count different
-   * majorities. A master with another `brokerName` would leave the group without a master in the
-   * routes.
+   * Refuses a sender whose settings differ from this broker's. Brokers with different lists of peers
+   * would count different majorities. A master with another `brokerName` would register under that
+   * name, so the routes would show no master for this group.
    */
   #requireSender(header: Header, { from, to }: StreamMessage, connection: { destroy(): void }) {
     const { brokerName: ownName, dLegerSelfId: ownId } = this.#replication.config;

@@ -1,12 +1,12 @@
 /**
- * What the controllers know of this broker: its id, the start id of this process, and, from its
- * heartbeats, the state of its log. The id is kept in RocketMQ's files:
+ * Tells the controllers about this broker: its id, the start id (a random id of this process), and, in
+ * heartbeats, the state of its log. The broker's id is kept in RocketMQ's files:
  *
  *     brokerIdentity:       cluster#broker name#id
  *     brokerIdentity-temp:  cluster#broker name#id#check code
  *
- * The second file is written before the id is applied for. So a broker that stops in between asks for
- * the same id again, and the check code proves that it is the same broker.
+ * The broker writes the second file before it asks the controllers to grant the id. If it stops before
+ * the answer, it asks for the same id again, and the check code proves that it is the same broker.
  */
 import { syncStateSet } from '../../protocol/bodies/mod.ts';
 import { type ResponseHeader, controllerRequests as rows } from '../../protocol/mod.ts';
@@ -18,7 +18,7 @@ import type { Site } from '../site/site.ts';
 import { type Controllers, isRefusal } from './controllers.ts';
 import { LagWarning } from './lag-warning.ts';
 
-/** If the id stays in use for this many heartbeat timeouts, it belongs to another broker. */
+/** If the controllers refuse the id for this many heartbeat timeouts, another broker owns it. */
 const CONFLICT_TIMEOUTS = 3;
 /** Refusals which mean that the controllers lost their state, or removed this broker from the group. */
 const UNKNOWN = [
@@ -68,7 +68,7 @@ export class ControllerRegistration {
     this.#startId = replication.runtime.random.bytes(8).toString('hex');
   }
 
-  /** All header fields that describe this broker. Each request encodes only the fields that it has. */
+  /** All header fields that describe this broker. Each type of request picks the fields it needs. */
   get header() {
     const { address, config, core, follower, journal, ownId } = this.#replication;
     const { requiredCopies, role, runtime, state, store } = this.#replication;
@@ -143,14 +143,17 @@ export class ControllerRegistration {
     }
   }
 
-  /** The highest generation among the other groups at this site. */
+  /** The highest generation (a count of site changes) among the other groups at this site. */
   async askForGeneration(): Promise<number> {
     const header = { ...this.header, withGeneration: true };
     const answer = await this.#controllers.ask(rows.CONTROLLER_GET_REPLICA_INFO, { header });
     return answer.header.generation ?? 0;
   }
 
-  /** With `onlyNews`, sends only after a change. Call that often, so that elections need not wait. */
+  /**
+   * With `onlyNews`, sends a heartbeat only if the broker's state has changed. Call it that way often,
+   * so that an election does not have to wait for the next regular heartbeat.
+   */
   sendHeartbeat({ onlyNews = false } = {}): void {
     const { core, follower, journal } = this.#replication;
     const epochs = `${core.epoch} ${this.#set.epoch} ${this.#site.minEpoch}`;
@@ -170,15 +173,15 @@ export class ControllerRegistration {
   /** Saves the largest size that the SyncStateSet ever had, capped at the current number of brokers. */
   #noteGroupSize(inSyncCount: number, replicaCount?: number): void {
     const { requiredCopies, state } = this.#replication;
-    // `replicaCount` is missing if the controllers are old, or have no history and do not know all
-    // brokers.
+    // Older controllers send no `replicaCount`. Controllers that have lost their state may not know all
+    // brokers yet, so also skip a set that is smaller than `requiredCopies`.
     if (replicaCount === undefined || inSyncCount < Math.max(1, requiredCopies)) return;
     const groupSize = Math.min(Math.max(state.saved.groupSize ?? 0, inSyncCount), replicaCount);
     state.note({ groupSize });
   }
 
   async #applyFor(formerId: number | undefined): Promise<number> {
-    // Forget the epochs seen so far. Controllers that do not know this store may count from the start.
+    // Forget the epochs seen so far. Controllers that do not know this store may restart their count.
     this.#replication.state.note({ seen: undefined });
     const { disk } = this.#replication.runtime;
     const { brokerAddress, brokerName, clusterName, invokeTime } = this.header;

@@ -30,13 +30,13 @@ export class Controllers {
   readonly #steady: RemotingClient;
   readonly #config: Replication['config'];
   #route: Route | undefined;
-  /** The controllers that have failed to answer since the last direct answer from the leader. */
+  /** The controllers that did not answer. Cleared when the leader answers without a relay. */
   readonly #failed = new Set<string>();
   readonly #canFence = new Map<string, boolean>();
 
   /**
-   * `client` closes a connection whose answer is late, and controllers consider a broker without
-   * connections dead. So heartbeats also go through `steady`, which waits for no answers.
+   * `client` closes a connection if an answer is late, and controllers consider a broker dead if it has
+   * no connection. So heartbeats also go through `steady`, a client that never waits for an answer.
    */
   constructor(replication: Pick<Replication, 'client' | 'config' | 'createClient'>) {
     this.#client = replication.client;
@@ -63,7 +63,10 @@ export class Controllers {
     }
   }
 
-  /** Whether all controllers can fence brokers. Any of them may hold the next election. */
+  /**
+   * Whether all controllers can *fence*: in an election, they allow for in-sync replicas that lag
+   * (`laggingMax`). All of them must be able to, because any of them may hold the next election.
+   */
   get canAllFence(): boolean {
     return this.#config.controllerAddr.every((it) => this.#canFence.get(formatAddress(it)));
   }
@@ -73,8 +76,8 @@ export class Controllers {
     for (const address of this.#config.controllerAddr.map((it) => formatAddress(it))) {
       this.#askWho(address).catch((error: unknown) => {
         requireExpected(error);
-        // If a controller has never answered, assume that it can fence, so that it does not slow sends.
-        // If it is too old, the replicas warn it (`lag-warning.ts`).
+        // Assume that a controller which has never answered can fence, so that it does not slow sends.
+        // If it is too old after all, the replicas warn it that they may lag (`lag-warning.ts`).
         if (!this.#canFence.has(address)) this.#canFence.set(address, true);
       });
     }
@@ -90,7 +93,7 @@ export class Controllers {
   broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
     const addresses = new Set(this.#config.controllerAddr.map((address) => formatAddress(address)));
-    // Include the leader: a controller that has just joined may lead before `controllerAddr` lists it.
+    // Include the leader: a new controller can become leader before `controllerAddr` lists it.
     if (this.#route !== undefined) addresses.add(this.#route.address);
     const remark = this.#failed.size > 0 ? FOR_LEADER : this.#route?.remark;
     for (const address of addresses) {
@@ -100,7 +103,7 @@ export class Controllers {
     }
   }
 
-  /** Asks all controllers for the leader, and uses the first usable answer. Isolated ones give none. */
+  /** Asks all controllers who leads, as an isolated one cannot tell. Uses the first usable answer. */
   async #findRoute(): Promise<Route> {
     const answers = this.#config.controllerAddr.map(async (controller): Promise<Route> => {
       const address = formatAddress(controller);

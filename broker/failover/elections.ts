@@ -34,7 +34,7 @@ const REGISTER_RETRY_MS = 300;
 const PORT_RETRY_MS = 50;
 const VERSION_CHECK_MS = 1000;
 const PROBE_MS = 500;
-/** A replica that has just joined tells the controllers within this time that its log is complete. */
+/** How long a hand-over retries, while a new replica may not yet have reported its log as complete. */
 const REPORT_MS_MAX = 500;
 /** A new master registers with the name servers within this time. */
 const LISTING_MS = 3000;
@@ -63,7 +63,7 @@ export class ControllerElections implements Elections {
   #isDetached = false;
   #isSyncing = false;
   #warning: string | undefined;
-  /** The replicas that a name server lists. A master asks for them only if it is not listed itself. */
+  /** The replicas that are in the routes. Only a master that is not in the routes looks them up. */
   #listed: readonly number[] = [];
   #full: readonly number[] = [];
 
@@ -140,7 +140,7 @@ export class ControllerElections implements Elections {
     else if (isNew || this.#isDetached) this.#lose(state);
     this.#isDetached = false;
     this.site.tick();
-    // Report at once, because the controllers may be waiting to learn where this log ends.
+    // Send a heartbeat at once: the controllers may be waiting to learn where this broker's log ends.
     if (!core.isElected) this.quorum.epoch = state.syncStateSetEpoch;
     this.#registration.sendHeartbeat({ onlyNews: true });
   }
@@ -152,7 +152,7 @@ export class ControllerElections implements Elections {
       const error = await this.#askForElection(successor).then(() => undefined, requireExpected);
       if (error === undefined) return this.#replication.isLeading ? { failure: 'not elected' } : {};
       const failure = error.message;
-      // The request has reached no leader.
+      // The request did not reach a leading controller, so no election can result from it.
       if (error instanceof NetworkError && error.code === 'Refused') return { failure };
       if (!isRefusal(error, 'CONTROLLER_ELECT_MASTER_FAILED')) {
         return { failure: `${failure}; the election may still take effect`, unsureMs: UNSURE_MS };
@@ -172,7 +172,10 @@ export class ControllerElections implements Elections {
     return this.#replication.ownId === chosen;
   }
 
-  /** Whether `masterEpoch` is below this broker's epoch, or below its log's last shared epoch. */
+  /**
+   * Whether the decision is older than this broker's epoch, or older than the last epoch that its log
+   * shares with the group.
+   */
   #isOutdated({ masterBrokerId, masterEpoch }: GroupState): boolean {
     const { core, epochs, hasRole, runtime, state } = this.#replication;
     const sharedEpoch = (state.formerRank ?? epochs.last)?.epoch ?? -1;
@@ -186,7 +189,7 @@ export class ControllerElections implements Elections {
     return true;
   }
 
-  /** Becomes master. If the disk is full, this is tried again with the controllers' next state. */
+  /** Becomes master. If a full disk prevents that, the controllers' next answer triggers a new try. */
   #win(state: GroupState): void {
     const { masterEpoch } = state;
     const mayUseReserve = this.#fullEpoch === masterEpoch;
@@ -223,7 +226,7 @@ export class ControllerElections implements Elections {
 
   #lose({ masterAddress, masterBrokerId: masterId, masterEpoch }: GroupState): void {
     const { ownId, runtime } = this.#replication;
-    // The named master may be an earlier process of this broker. Then there is no master to follow.
+    // The named master may be this broker before its restart. Then there is no master to follow.
     const address = masterId === ownId ? undefined : parseAddress(masterAddress ?? '');
     this.contact = 'electors';
     this.#others = undefined;
@@ -234,7 +237,7 @@ export class ControllerElections implements Elections {
 
   async #findReplicationPort(master: Address): Promise<void> {
     const { follower, isStopped, runtime } = this.#replication;
-    // Each election creates a new `master` object, so this also detects a re-election at one address.
+    // Compare by identity, to notice even a re-election of the same broker: it creates a new object.
     const isWanted = (): boolean => follower.master === master && !isStopped();
     for (; isWanted(); await sleep(runtime.clock, PORT_RETRY_MS)) {
       const answer = await this.#greet(master);
@@ -287,7 +290,8 @@ export class ControllerElections implements Elections {
     if (this.#warning !== what) runtime.log.warn(`${what}; trying again`, { reason });
     this.#warning = what;
     if (isStopped() || (hasRole && this.#registration.isRegistered)) return;
-    // A slave stops copying, because controllers without a history must compare logs that do not grow.
+    // The controllers have forgotten this broker, and may have lost their state. They must then compare
+    // the logs to elect a master. A slave stops copying, so that its log does not grow meanwhile.
     if (hasRole && !this.#isDetached) {
       this.#isDetached = true;
       follower.distrustLog();
@@ -314,7 +318,7 @@ export class ControllerElections implements Elections {
     this.follow(stateOf(answer));
   }
 
-  /** Identifies brokers by address, because the controllers still list the old id of a replaced disk. */
+  /** Groups the members by address. After a disk was replaced, one broker is listed under two ids. */
   async #findOthers(): Promise<Others> {
     const members = await this.#controllers.askForMembers().catch(withoutAnswer);
     if (members === undefined) return undefined;
@@ -327,7 +331,10 @@ export class ControllerElections implements Elections {
       .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
   }
 
-  /** Finds the in-sync brokers with a full disk. A full replica asks too, in case it is elected. */
+  /**
+   * Finds the in-sync brokers whose disk is full. It asks only while this broker's own disk is full. A
+   * replica asks too, so that it has the answer if it is elected.
+   */
   async #findFull(): Promise<void> {
     const members = this.#replication.store.isFull
       ? await this.#controllers.askForMembers().catch(withoutAnswer)

@@ -1,9 +1,9 @@
 /**
- * Two ways to reach the current master by one fixed address. RocketMQ's clients request routes only
- * every 30 seconds; with a fixed address, they need no new route after a failover. Either the master
- * itself listens on that address, or every broker accepts clients on the group port, and the slaves
- * relay them to the master. In the second case, a load balancer in front of the group need not know
- * about elections.
+ * Lets clients reach the current master at one fixed address. RocketMQ's clients request routes only
+ * every 30 seconds; with a fixed address, they need no new route after a failover. There are two ways.
+ * With `holdGroupAddress`, the master itself listens on the address. With `GroupPort`, every broker
+ * accepts clients, and slaves relay them to the master. A load balancer in front of the group then does
+ * not need to know about elections.
  *
  * The master learns the address of a relayed client from a PROXY header. After an election the
  * connections to the former master are closed, so that clients reconnect to the new master.
@@ -27,12 +27,12 @@ import type { Replication } from '../replication/replication.ts';
 
 const CONNECT_MS_MAX = 1000;
 /**
- * Connections stay open this long after an election. So the last answers of the former master arrive,
- * and the client's next pulls are answered too. If a connection closes during a pull, a Java client may
- * wait 30 seconds for the answer.
+ * Connections to a former master stay open this long after an election. In this time, it answers the
+ * open requests and the clients' next pulls. That matters because a Java client may wait 30 seconds for
+ * an answer if the connection closes during a pull.
  */
 const FORMER_MS = 100;
-/** While no master can be reached, a relay keeps trying, and its client waits. */
+/** While no master can be reached, a relay retries at this interval, and its client waits. */
 const RETRY_MS = 20;
 const WAIT_MS_MAX = 5000;
 
@@ -81,7 +81,7 @@ export class GroupPort {
     const { clock, replication, server } = this.#parts;
     const reconnectMs = replication.config.groupReconnectMillis;
     const [relays, elections] = [[...this.#relays], ++this.#elections];
-    // A relay that was waiting for this election connects to the new master in time, and stays open.
+    // Keep a relay open if it was waiting for this election and has reached the new master by then.
     const isStale = (relay: Relay) => relay.master === undefined || relay.elections < elections;
     if (!replication.role.isMaster) {
       clock.after(FORMER_MS, () => void server.stopListening(this.#options));
@@ -154,7 +154,7 @@ export class GroupPort {
     const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
     for (; this.#relays.has(relay) && clock.monotonicMs() < untilMs; await sleep(clock, RETRY_MS)) {
       const { core, follower } = this.#parts.replication;
-      // A standby does not relay clients to its master, which is at the other site.
+      // At a standby site, do not relay: the broker that this one follows is at the other site.
       const master = core.isStandingBy ? undefined : follower.master;
       relay.elections = this.#elections;
       try {
@@ -166,7 +166,7 @@ export class GroupPort {
     return undefined;
   }
 
-  /** The event handlers for the connection `from`, which is paused while `to` has unsent bytes. */
+  /** The event handlers that copy bytes from `from` to `to`. They pause `from` while `to` is busy. */
   #forward(relay: Relay, from: 'client' | 'master', to: typeof from): ConnectionEvents {
     return {
       onData(bytes) {
@@ -181,7 +181,7 @@ export class GroupPort {
   }
 }
 
-/** Listens on the group address while this broker is master. Retries while a former master holds it. */
+/** Listens on the group address while this broker is master. Retries while the address is in use. */
 export function holdGroupAddress({ clock, log }: Runtime, server: RemotingServer, at: Address) {
   let wanted: ListenerOptions | undefined;
   const listen = async (options: ListenerOptions): Promise<void> => {

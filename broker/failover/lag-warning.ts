@@ -1,11 +1,12 @@
 /**
- * Controllers that were rolled back or restored do not know that an in-sync replica may lack confirmed
- * records. So each broker remembers this fact itself, and warns the controllers in its heartbeats.
+ * A master may allow in-sync replicas to lag, so such a replica may lack confirmed records. Controllers
+ * do not know this after a downgrade or a restore, and could elect that replica. So each broker
+ * remembers that it may lag, and warns the controllers in its heartbeats.
  */
 import type { Timer } from '../../runtime/mod.ts';
 import type { Replication } from '../replication/replication.ts';
 
-/** Within this time, the master also learns of the rollback, and begins to wait for all members. */
+/** Within this time, the master also notices the downgrade, and waits for all members again. */
 const MASTER_LEARNS_MS = 2000;
 
 interface Told {
@@ -30,7 +31,7 @@ export class LagWarning {
   follow({ laggingMax, syncStateSetEpoch }: Told): void {
     if ((laggingMax ?? 0) > 0) this.#set(syncStateSetEpoch);
     else if (this.#setEpoch === undefined) return;
-    // A newer set without lag means that the master has checked that its members are complete.
+    // A newer SyncStateSet allows no lag. So the master has checked that all members have caught up.
     else if (laggingMax === 0 && syncStateSetEpoch > this.#setEpoch) this.#set(undefined);
     else this.#timer ??= this.#replication.runtime.clock.after(MASTER_LEARNS_MS, () => this.#end());
   }

@@ -9,7 +9,7 @@ import { type Clock, TlsError } from '../../runtime/mod.ts';
 /** A server counts as silent once a call has taken this long. */
 const SILENT_MS = 1500;
 
-/** The error for a newly found server whose first answer is still pending, but not late. */
+/** The error of a probe that is still waiting for its first answer, if that answer is not late yet. */
 export const NOT_YET = 'No answer yet';
 
 export type CallError = Failure | NetworkError | RemoteRefusal | TlsError;
@@ -76,7 +76,7 @@ export class Probe<T> {
   }
 }
 
-/** Refreshes a probe whose answer is older than `validMs`. The default is 0: in every survey. */
+/** Refreshes a probe if its answer is older than `validMs`. By default, every survey refreshes it. */
 export type Ask = (probe: Probe<unknown>, validMs?: number) => void;
 
 /** Returns the error of a failed call. Any other error is a bug, and is rethrown. */
@@ -87,9 +87,9 @@ export function requireCallError(error: unknown): CallError {
 }
 
 /**
- * Runs one survey round. `explore` chooses the probes to refresh. It runs again when answers arrive,
- * because answers may name more servers. Each probe is refreshed once, unless it expires. The round
- * does not wait for calls from earlier rounds.
+ * Runs one round of a survey. `explore` chooses the probes to refresh. It is called again when answers
+ * arrive, because an answer may name more servers. A round refreshes each probe only once, unless the
+ * probe expires. A round does not wait for calls that an earlier round has started.
  */
 export async function askAround(
   clock: Clock,
@@ -116,5 +116,5 @@ export async function askAround(
   }
 }
 
-/** While one server is slow, the answers of the other servers are checked at this interval. */
+/** While a round waits for a slow server, it calls `explore` again at this interval. */
 const EXPLORE_MS = 50;

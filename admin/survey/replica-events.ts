@@ -1,9 +1,8 @@
 /**
- * The history of events in broker groups. If no controller keeps a history, changes of the master and
- * of the in-sync replicas are inferred from successive surveys. A change that is quickly undone is then
- * missed.
+ * The history of events in broker groups, limited to the newest `EVENTS_MAX` events.
  *
- * Only the newest `EVENTS_MAX` events are kept.
+ * If no controller keeps a history, each survey is compared with the previous one, to find changes of
+ * the master and of the in-sync replicas. A change that is undone between two surveys is then missed.
  */
 import type { BrokerGroup, Replica, ReplicaEvent } from './topology.ts';
 import type { WatchedControllers } from './watched-controllers.ts';
@@ -24,12 +23,11 @@ type Change = Pick<ReplicaEvent, 'kind' | 'id'> & Partial<ReplicaEvent>;
 
 /** The last known state of a group. If a survey does not show a value, the old value is kept. */
 interface Known {
-  /** The last working master. */
   master: (Pick<Replica, 'address' | 'id'> & Pick<BrokerGroup, 'epoch'>) | undefined;
   /** Number of consecutive surveys that found no working master. */
   readingsWithout: number;
   isLossTold: boolean;
-  /** Whether the group had no master at all, not even one that does not answer. */
+  /** Whether no broker had the master role. A master that does not answer still has the role. */
   isVacant: boolean;
   replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
 }
@@ -64,7 +62,7 @@ export class ReplicaEvents {
   }
 }
 
-/** The master, if it answers and knows that it is the master. At a standby site, the elected broker. */
+/** The master, if it answers and knows its role. At a standby site, returns the elected broker. */
 export function findWorkingMaster({ replicas }: BrokerGroup): Replica | undefined {
   return replicas.find(({ state }) => state !== 'replica' && state !== 'no answer');
 }
@@ -103,8 +101,9 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
   return [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }];
 }
 
-/** Whether a missing master counts as lost. In a hand-over, the old master answers as a replica. */
 function isLost({ replicas }: BrokerGroup, { master, readingsWithout }: Known): boolean {
+  // In a hand-over, the old master answers as a replica before the new master is ready. In that case
+  // the master counts as lost only after several surveys.
   const former = replicas.find(({ id }) => id === master?.id);
   return former?.state !== 'replica' || readingsWithout >= HAND_OVER_READINGS_MAX;
 }

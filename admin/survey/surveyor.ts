@@ -12,7 +12,7 @@ import { TopologyReader } from './topology-reader.ts';
 const WAIT_MS = 600;
 
 export interface SurveyorOptions {
-  /** `host:port` of controllers, used as long as no broker reports its controllers. */
+  /** The `host:port` of each controller. Used only until a broker reports which controllers it has. */
   readonly controllers?: readonly string[] | undefined;
   /** How long `readTopology` waits for slow servers. Use a higher value for a one-time survey. */
   readonly waitMs?: number | undefined;

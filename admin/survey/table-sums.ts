@@ -1,7 +1,7 @@
 /**
- * Adds up the topics and groups of the masters as their pages arrive, so that memory grows with the
- * number of names and not with the number of brokers. If one part of a sum is unknown, the sum is
- * unknown.
+ * Adds up the figures that the masters report for topics and groups. Each page is added as soon as it
+ * arrives, so memory grows with the number of names and not with the number of brokers. If one part of
+ * a sum is unknown, the sum is unknown.
  */
 import { deadLetterTopic, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
@@ -15,7 +15,6 @@ const NONE: readonly string[] = [];
 type Figure = number | null;
 type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
 
-/** One page of a broker's summary. Any figure in it may be unknown. */
 export interface Page {
   readonly topics: readonly TopicEntry[];
   readonly groups: readonly GroupEntry[];
@@ -65,7 +64,7 @@ export class TableSums {
     for (const entry of groups) this.#addGroup(brokerName, entry);
   }
 
-  /** Keeps the previous rows, without figures, so that names on silent brokers stay listed. */
+  /** Keeps the names on silent brokers listed, by copying their previous rows without the figures. */
   keepNames(former: Tables, silent: ReadonlySet<string>): void {
     for (const row of former.topics) {
       const isSilent = row.brokerNames.some((name) => silent.has(name));
@@ -179,8 +178,8 @@ export class TableSums {
   }
 
   /**
-   * Whether a broker has the topic but reports no lag for the group. This happens if the broker got the
-   * topic after the members had left.
+   * Whether a broker has the topic but reports no lag for the group. This happens if the topic was
+   * created on that broker after the group's members had disconnected.
    */
   #hasUncounted(topic: string, group: string): boolean {
     const counting = new Set(this.#readAt.get(`${topic}@${group}`));

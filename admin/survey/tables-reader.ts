@@ -1,7 +1,7 @@
 /**
- * Reads the topics and groups of all masters. Gantry's brokers send a summary. For other brokers, the
- * summary is built from bulk requests. Those are expensive for a large broker, so the result is cached
- * for a while.
+ * Reads the topics and groups of all masters. A Gantry broker sends a ready-made summary. For other
+ * brokers, this reader builds the summary from bulk requests. Bulk requests are expensive for a large
+ * broker, so their result is cached for a while.
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { responseCodes } from '../../protocol/mod.ts';
@@ -15,11 +15,10 @@ import { type Page, TableSums } from './table-sums.ts';
 import type { Gap, Tables } from './tables.ts';
 import type { BrokerGroup, Replica, Topology } from './topology.ts';
 
-/** Cache time per row. With 10,000 topics and 10,000 groups, bulk requests are sent every 30 s. */
+/** The cache time grows by this much per row. 10,000 topics and 10,000 groups are cached for 30 s. */
 const REUSE_MS_A_ROW = 1.5;
 const REUSE_MS_MAX = 60_000;
 
-/** The cached summary of a master that cannot provide a summary itself. */
 interface BulkSummary extends Pick<Replica, 'address' | 'startTimestamp'> {
   readonly page: Page;
   readonly timestamp: number;
@@ -28,7 +27,6 @@ interface BulkSummary extends Pick<Replica, 'address' | 'startTimestamp'> {
 
 export class TablesReader {
   readonly #connection: Connection;
-  /** The key is the name of the broker group. */
   readonly #bulk = new Map<string, BulkSummary>();
   #last: Tables | undefined;
 
@@ -101,8 +99,9 @@ export class TablesReader {
     return page;
   }
 
-  /** Ignores the cache after a restart or a change of master: the broker may run another version. */
   #findBulk(brokerName: string, master: Replica): BulkSummary | undefined {
+    // After a restart or a change of master, the cached summary is ignored. The master may now run
+    // another version, which can send a summary itself.
     const bulk = this.#bulk.get(brokerName);
     const isSame =
       bulk?.address === master.address && bulk.startTimestamp === master.startTimestamp;

@@ -2,11 +2,12 @@
  * Finds and watches all servers of a cluster. The name servers list the brokers, the brokers' settings
  * list the controllers, and the controllers list the brokers that have left the routes.
  *
- * The routes may contain a group address instead of the master's address. A group address is not a
- * broker.
+ * A route may contain a group address instead of the master's own address. The reader does not count
+ * the group address as an additional broker.
  *
- * A broker that has left the routes is remembered. It is forgotten when it is silent and another broker
- * has taken its id, when its controllers have removed it, or when it has not been seen for `FORGET_MS`.
+ * The reader remembers a broker that has left the routes, until one of three things happens: the broker
+ * is silent and another broker has taken its id, the controllers have removed the broker, or nobody has
+ * seen it for `FORGET_MS`.
  */
 import type { ClusterInfo } from '../../client/mod.ts';
 import type { Connection } from '../connection.ts';
@@ -127,8 +128,9 @@ export class TopologyReader {
     }
   }
 
-  /** Maps broker groups to clusters. Includes this cluster's groups that only the controllers know. */
+  /** Maps each broker group to its cluster. Adds the groups that only the controllers still know. */
   #clustersOfGroups(groups: ReadonlyMap<string, readonly WatchedBroker[]>): Map<string, string> {
+    // Controllers may serve other clusters too, so only groups of the known clusters are added.
     const clusters = new Map(Array.from(groups, ([name, [one]]) => [name, one?.cluster ?? '']));
     const own = new Set(clusters.values());
     for (const [name, { cluster }] of this.#controllers.history) {
@@ -139,7 +141,8 @@ export class TopologyReader {
 
   #noteMembers(cluster: string, brokerName: string, members: Members | undefined): void {
     if (members === undefined) return;
-    // A broker that has lost its store has two ids at one address. Sort the live id last, so it wins.
+    // A broker that has lost its store gets a new id, so one address can have two ids. The live id is
+    // sorted last, so that it overwrites the old id in the loop below.
     const all = [...members.notInSyncReplicas, ...members.inSyncReplicas].toSorted(
       (left, right) =>
         Number(left.alive === true) - Number(right.alive === true) ||
@@ -201,7 +204,8 @@ function isRemoved(
   if (members === undefined) {
     return isSilent && brokers.some((other) => other.isInRoutes && idOf(other) === idOf(broker));
   }
-  // A DLedger broker that answers may since have registered under another host name.
+  // An unlisted DLedger broker counts as removed even if it answers, because the same process may have
+  // registered again under another host name.
   const listed = [...members.inSyncReplicas, ...members.notInSyncReplicas];
   const isListed = listed.some(({ brokerAddress }) => brokerAddress === broker.address);
   return !isListed && (isSilent || broker.settings.last?.mode === 'dledger');

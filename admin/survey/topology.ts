@@ -56,9 +56,9 @@ export interface GroupSite {
   /** The standby has every message that was acknowledged before this time, which is `lagMs` ago. */
   readonly completeTimestamp: number | null;
   readonly lagMs: number | null;
-  /** The reasons why a switchover drill would fail. */
+  /** The reasons why the standby is not ready for a switchover. They make the drill fail. */
   readonly problems: readonly string[];
-  /** Messages set aside because the other site lacked them: the highest count on one broker. */
+  /** The most messages that any one broker has set aside because the other site lacked them. */
   readonly lostMessages?: number;
   /** The broker groups of the other site. */
   readonly otherGroups: readonly string[];

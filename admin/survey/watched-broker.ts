@@ -12,28 +12,27 @@ import { retentionMsOf } from '../brokers/tier.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 
-/** Cache time of the runtime info. RocketMQ may take a second to answer: it counts all timers. */
+/** How long the runtime info is cached. A Java broker can take a second to count its timers for it. */
 const INFO_VALID_MS = { gantry: 2000, java: 15_000 };
 /** A long timeout: on a busy machine the request takes many seconds, and a retry would add load. */
 const INFO_LIMITS = { timeoutMs: 45_000 };
 const INFO_SHOWN_MS = 60_000;
 const SETTINGS_VALID_MS = 15_000;
 /**
- * How long a refusal is cached. In DLedger mode, RocketMQ refuses the request for the replication state
- * and logs each refusal. Each survey then reads the settings instead.
+ * How long to wait before asking again, after a broker has refused the request for its replication
+ * state. RocketMQ in DLedger mode always refuses it, and logs each refusal. To see whether such a
+ * broker is alive, each survey reads its settings instead.
  */
 const REFUSAL_VALID_MS = 600_000;
 
 export interface GroupSettings {
   readonly mode: 'configured' | 'controller' | 'dledger';
   readonly controllers: readonly string[];
-  /** This broker's own address, and the group address, if one is configured. */
   readonly ownAddress: string;
   readonly groupAddress: string | undefined;
   /** This broker's id in its DLedger group, and the election address of each member by id. */
   readonly dledgerId: number | undefined;
   readonly dledgerPeers: ReadonlyMap<number, string>;
-  /** Whether senders wait for all brokers that are in sync. */
   readonly waitsForAll: boolean;
   /** Number of brokers that must have a message before the sender gets an answer. */
   readonly copies: number;
@@ -157,7 +156,7 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   };
 }
 
-/** The part of the SyncStateSet that a send is guaranteed to wait for. */
+/** How many members of the SyncStateSet a send is guaranteed to wait for: none, a majority or all. */
 function awaitedOf(isOn: (key: string) => boolean, inSyncMin: number) {
   if (modeOf(isOn) !== 'controller' || !isOn('allAckInSyncStateSet')) return 'none';
   return isOn('enableMajorityAck') && inSyncMin > 1 ? 'majority' : 'all';

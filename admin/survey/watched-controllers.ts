@@ -75,8 +75,9 @@ export class WatchedControllers {
     if (isUnsupported) this.history.clear();
   }
 
-  /** Uses the controllers' own list of peers if it is longer. A given address may be a load balancer. */
   #withPeers(addresses: ReadonlySet<string>): ReadonlySet<string> {
+    // One of the `addresses` may be a load balancer in front of several controllers. So if a controller
+    // reports more peers than there are addresses, its list is used instead.
     if (addresses.size === 0) return addresses;
     const views = [...this.#all.values()].map(({ view }) => view);
     const newest = views.toSorted((left, right) => right.answeredMs - left.answeredMs)[0];

@@ -17,7 +17,7 @@ export interface AttributeSettings {
   readonly compacted?: boolean | undefined;
   /** 0 means the broker's default retention time. */
   readonly retentionHours?: number | undefined;
-  /** For a parent topic: when its lite topics expire. 0 means never. */
+  /** For a parent topic: the time after which its lite topics expire. 0 means never. */
   readonly liteExpirationMinutes?: number | undefined;
 }
 

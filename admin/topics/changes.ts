@@ -65,7 +65,7 @@ export async function createTopic(
     throw new AdminError('TopicExists', message, { names: [topic] });
   }
   const targets = masters.map((master) => ({ master, config: { topic, ...DEFAULTS } }));
-  // A new topic has no attribute to remove.
+  // An undefined value asks to remove an attribute. A new topic has none, so these values are dropped.
   const set = Object.entries(attributesOf(change)).filter(([, value]) => value !== undefined);
   return putTopic(connection, targets, change, {
     ...change.attributes,

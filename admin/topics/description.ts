@@ -97,7 +97,6 @@ export async function readQueues(connection: Connection, topic: string): Promise
   return (await Promise.all(answers)).flat();
 }
 
-/** `action` appears in the failure's message, for example `delete topic`. */
 export async function requireRoute(
   { admin }: Connection,
   topic: string,
@@ -108,7 +107,7 @@ export async function requireRoute(
   throw new Failure('TopicNotFound', `Cannot ${action} "${topic}": no broker has it`);
 }
 
-/** Whether the error says that a topic is missing. That also happens while its brokers are down. */
+/** Whether the error says that a topic is missing. A topic whose brokers are down seems missing too. */
 export function isTopicMissing(error: unknown): error is Failure | RemoteRefusal {
   if (error instanceof Failure) return error.name === 'TopicNotFound';
   return error instanceof RemoteRefusal && error.code === responseCodes.TOPIC_NOT_EXIST;

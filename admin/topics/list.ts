@@ -1,4 +1,4 @@
-/** Lists the topics of a cluster, and tells users' topics from internal ones. */
+/** Lists the topics of a cluster, and distinguishes the topics of users from internal topics. */
 import { findNearest } from '../../config/mod.ts';
 import { isDerivedTopic, isRetryTopic, isSystemTopic, replyTopic } from '../../protocol/mod.ts';
 import type { Connection } from '../connection.ts';
@@ -14,7 +14,6 @@ export async function listTopics({ admin }: Connection): Promise<TopicSummary[]>
   return names.map((topic) => ({ topic, kind: kindOfTopic(topic) }));
 }
 
-/** A topic named after a broker or cluster is a system topic. */
 export function topicKinds(
   clusters: ReadonlySet<string>,
   brokerNames: readonly string[],

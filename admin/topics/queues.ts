@@ -33,7 +33,7 @@ export function requireQueue<Queue extends MessageQueue>(
   throw new AdminError('NotFound', `Topic "${topic}" has no queue ${wanted}: there is ${known}`);
 }
 
-/** A time outside the queue maps to the queue's start or end. An offset outside it is refused. */
+/** A time outside the queue gives the queue's start or end. An offset outside the queue is an error. */
 export async function offsetAt(
   masters: Masters,
   queue: QueueStatus,

@@ -5,7 +5,6 @@ import type { Connection } from '../connection.ts';
 import { requireRoute } from './description.ts';
 import { listTopics } from './list.ts';
 
-/** The rates of one topic and one of its groups. */
 export interface TopicRates {
   readonly topic: string;
   readonly inPerSecond: number;

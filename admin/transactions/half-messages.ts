@@ -1,8 +1,8 @@
 /**
- * Reads half messages from the system topics in which a broker keeps them, in RocketMQ's format. The
- * half topic holds the messages. The operation topic lists the offsets of the messages that were
- * committed or rolled back. A message may be in the half topic several times. Only the newest copy is
- * valid, and a commit or rollback of a copy also ends the earlier copies.
+ * Reads half messages from the two system topics in which a broker keeps them, in RocketMQ's format.
+ * The half topic holds the messages. The operation topic lists the offsets of the messages that were
+ * committed or rolled back. The half topic may have several copies of a message. Only the newest copy
+ * is valid, and the commit or rollback of one copy also applies to all earlier copies.
  */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import {
@@ -93,7 +93,6 @@ export function byAge(left: HalfMessage, right: HalfMessage): number {
   return left.bornTimestamp - right.bornTimestamp;
 }
 
-/** Visits the messages of a system topic, starting at the offset of `GROUP`. */
 async function scan(
   { direct, inspector }: Connection,
   { address }: BrokerProcess,

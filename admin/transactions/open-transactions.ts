@@ -111,8 +111,8 @@ function requireTransaction(
 }
 
 /**
- * Leaves out committed transactions. A transaction stays listed as `given up` even after a later check
- * has committed it. Another check would deliver its message twice.
+ * Leaves out committed transactions, because checking them again would deliver their messages twice.
+ * They can be in `messages` because a transaction stays listed as `given up` even after a later commit.
  */
 async function withoutCommitted(
   masters: Masters,

@@ -1,7 +1,7 @@
 /**
  * Changes users on every master, and reports the broker groups that were not reached. Gantry's brokers
- * also copy changes from each other, but RocketMQ's brokers do not. Only a master's answer proves that
- * it has the change.
+ * copy such changes from each other, but RocketMQ's brokers do not. So a master counts as changed only
+ * if its own answer proves it.
  */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
@@ -12,15 +12,15 @@ import type { BrokerProcess } from '../brokers/selection.ts';
 type GroupLists = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Calls `change` for each master in `chosen`. The other masters do not need the change. Returns the
- * broker groups that were reached. Throws `GroupsMissing` if only some groups have the change.
+ * Calls `change` for each master in `chosen`. The other masters are assumed not to need the change.
+ * Returns the broker groups that were reached. Throws `GroupsMissing` if only some groups were changed.
  */
 export async function changeUsers(
   masters: Masters,
   change: (address: string) => Promise<void>,
   chosen: readonly BrokerProcess[] = masters.all,
 ): Promise<string[]> {
-  // Reads each master's list of broker groups first. The change may end the caller's own access.
+  // Reads the lists of broker groups before the change, because the change may lock the caller out.
   const lists = new Map<string, readonly string[]>();
   await Promise.allSettled(
     masters.all.map(async ({ address, brokerName }) =>
@@ -40,7 +40,8 @@ export async function changeUsers(
   const hasEndedAccess = async ({ address, brokerName }: BrokerProcess) =>
     lists.has(brokerName) &&
     (await masters.direct.brokerGroups(address).then(() => false, isDenial));
-  // If the change revoked the caller's access, a master that denies access has copied the change.
+  // The change may have locked the caller out, for example by deleting the caller's user. A master that
+  // now denies access has then copied the change from another master, so its denial is no failure.
   for (const master of chosen.filter(({ brokerName }) => isDenial(failures.get(brokerName)))) {
     const hasCopy = changed && (await hasEndedAccess(changed)) && (await hasEndedAccess(master));
     if (hasCopy) failures.delete(master.brokerName);
@@ -75,7 +76,7 @@ export async function readGroupLists(masters: Masters): Promise<GroupLists> {
   );
 }
 
-/** The masters that lack a user and cannot copy it. `having` names the broker groups with the user. */
+/** The masters that lack a user and cannot copy it. `having` lists the broker groups that have it. */
 export function mastersToFill(
   masters: Masters,
   lists: GroupLists,
@@ -97,7 +98,7 @@ export async function groupsWithoutMaster(masters: Masters, lists: GroupLists): 
   return [...all].filter((name) => !masters.all.some(({ brokerName }) => brokerName === name));
 }
 
-/** Makes user changes stop waiting for this broker group, unless the group comes back. */
+/** Makes the masters forget a broker group, so that user changes ignore it until it comes back. */
 export async function forgetBrokerGroup(masters: Masters, group: string): Promise<void> {
   const { brokers } = await masters.admin.clusterInfo();
   const known = await masters.askAll(({ address }) => masters.direct.brokerGroups(address));

@@ -79,9 +79,9 @@ function rightsOf(account: Mapping, place: string, remark: Remark): Omit<StoredU
 }
 
 /**
- * In ACL 1.0, the default permission does not apply to a listed name. In Gantry, it applies to every
- * action that the name's rule does not mention. So an extra default rule is added to deny those
- * actions.
+ * In ACL 1.0, the default permission does not apply to a topic or group that has its own entry. In
+ * Gantry, it applies to every action that the entry does not mention. So this function adds rules that
+ * deny those actions. Example: with `orders=PUB` and the default `SUB`, it denies `Sub` on `orders`.
  */
 function rulesOfKind(
   account: Mapping,
@@ -132,8 +132,8 @@ function whiteListRemark(pattern: unknown): string {
 }
 
 /**
- * Whether an error message may quote the value. After a missing comma or a wrong indent, a value may
- * continue with a space and a password.
+ * Whether it is safe to quote the value in an error message. If the file has a missing comma or a wrong
+ * indent, YAML joins the value with the text after it, and that text can be a password.
  */
 function isQuotable(value: unknown): boolean {
   return typeof value === 'string' && /^\S+$/.test(value) && !value.includes('secretKey');

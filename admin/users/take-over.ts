@@ -90,7 +90,7 @@ export async function applyImport(connection: Connection, preview: ImportPreview
   }
 }
 
-/** Returns why a rule is invalid. The whole user is then skipped: dropping a rule might add rights. */
+/** Returns why a rule is invalid. The import skips such a user: dropping the rule might add rights. */
 function findProblem({ policies }: StoredUser): string | undefined {
   try {
     rulesOf(policies);
@@ -101,8 +101,9 @@ function findProblem({ policies }: StoredUser): string | undefined {
   }
 }
 
-/** Warns where a specific Allow wins over a prefix Deny. In RocketMQ 5.3.3, the Deny may win. */
 function orderRemarks(name: string, { policies }: StoredUser): string[] {
+  // Gantry lets a specific Allow win over a Deny on a prefix. RocketMQ 5.3.3 may let the Deny win, so
+  // the imported user may get more rights than before.
   const rules = rulesOf(policies);
   const denials = rules.filter((rule) => !rule.isAllowed && rule.isPrefix && rule.name !== '');
   return denials.flatMap(({ entry: { resource }, isDefault, name: prefix, type }) => {
@@ -125,8 +126,8 @@ async function createWhole(
   try {
     await direct.putRules(address, name, policies);
   } catch (error) {
-    // Deletes the new user, because the next import would not add the missing rules. A user that
-    // already existed in another broker group is kept, because a deletion reaches all broker groups.
+    // Deletes the new user, because the next import would find it and not add its rules. A user that
+    // already existed in another broker group is kept, because the deletion would spread to that group.
     if (exists !== true) await Promise.allSettled([direct.deleteUser(address, name)]);
     throw error;
   }

@@ -14,7 +14,7 @@ const ANSWER_MS = 3000;
 
 export interface CanaryStatus {
   readonly group: string;
-  /** Null if the group has no canary, and has caught up after the last one. */
+  /** Null if the group has no canary, and is not catching up after an earlier canary. */
   readonly canary: Canary | null;
   readonly warnings: readonly Finding<VerdictKind>[];
   /** The broker groups that did not answer. They are missing from all figures. */

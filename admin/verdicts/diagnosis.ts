@@ -36,7 +36,7 @@ export interface Diagnosis {
   readonly timestamp: number;
   /** Most severe first. Empty if the group keeps up. */
   readonly verdicts: readonly Verdict[];
-  /** The sum over `queues` and `lite`. In broadcast mode `queues` is empty: brokers lack the offsets. */
+  /** The total lag of `queues` and `lite`. */
   readonly lag: number;
   /** Age of the oldest waiting message. */
   readonly lagMs: number | null;
@@ -46,6 +46,7 @@ export interface Diagnosis {
   readonly messageModel: Observations['messageModel'];
   readonly settings: readonly GroupSettings[];
   readonly members: readonly DiagnosedMember[];
+  /** Empty in broadcast mode, because the brokers do not have the offsets then. */
   readonly queues: readonly DiagnosedQueue[];
   /** Present only if the group consumes lite topics. */
   readonly lite?: GroupLiteLag;

@@ -16,7 +16,7 @@ import { isFiltered } from './stuck-rules.ts';
 import { byWait, type Cause, type Evidence, lagFacts, sumOf } from './verdict.ts';
 
 const HOUR_MS = 3_600_000;
-/** Minimum number of failures per minute for a verdict. */
+/** A handler counts as failing only if it has at least this many failures in a minute. */
 const FAILURES_MIN = 5;
 const FAILED_RATIO_MIN = 0.1;
 const SAMPLES_MAX = 5;
@@ -34,8 +34,8 @@ export interface Flow {
   readonly outPerSecond: number;
 }
 
-/** Finds failing handlers. Java members report failures; for others, stored retries are counted. */
 export function findFailures({ brokers, members, open, queues }: Evidence): Cause[] {
+  // Java members report their handlers' failures. For other members, the stored retries are counted.
   const work = members.flatMap(({ state }) => state?.work ?? []);
   const counted = 60 * sumOf(work, (it) => it.failedPerSecond);
   const stored = sumOf(brokers, (it) => it.recentFailures);
@@ -45,7 +45,8 @@ export function findFailures({ brokers, members, open, queues }: Evidence): Caus
       ? [counted, counted + 60 * sumOf(work, (it) => it.consumedPerSecond)]
       : [stored, Math.max(stored, 60 * sumOf(topics, (it) => it.outPerSecond))];
   const failedRatio = failures / deliveries;
-  // An ordered consumer stores no retries. If one of its queues is stuck, report only that.
+  // An ordered consumer stores no retries, so a stuck queue is the likely cause of its failures. If an
+  // earlier rule has explained a queue, the failures get no verdict of their own.
   const isExplained = stored === 0 && open.length < queues.length;
   const isOften = failures >= FAILURES_MIN && failedRatio >= FAILED_RATIO_MIN;
   if (members.length === 0 || !isOften || isExplained) return [];
@@ -61,7 +62,9 @@ export function findFailures({ brokers, members, open, queues }: Evidence): Caus
   ];
 }
 
-/** Finds a queue or member with most of the lag. Unordered POP is exempt: members share all queues. */
+/**
+ * Finds a queue or member with most of the lag. With unordered POP, no member owns a queue to blame.
+ */
 export function findUnevenLag(evidence: Evidence): Cause[] {
   const { gaps, holdersOf } = evidence;
   return topicsBehind(evidence).flatMap(({ topic, all, open }): Cause[] => {
@@ -117,8 +120,8 @@ export function compareRates(evidence: Evidence): Cause[] {
   });
 }
 
-/** Finds expired or expiring messages. An offset of 0 may only mean that a queue was never read. */
 export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
+  // Brokers also report offset 0 for a queue that the group never read. Then no message counts as lost.
   const lostIn = ({ consumerOffset, isAtZero, offsetMin }: ObservedQueue): number =>
     consumerOffset > 0 || isAtZero ? Math.max(0, (offsetMin ?? 0) - consumerOffset) : 0;
   const lost = queues.filter((queue) => lostIn(queue) > 0);
@@ -146,7 +149,7 @@ export function findExpiry({ brokers, queues, timestamp }: Evidence): Cause[] {
   return [{ kind: 'messagesExpiring', facts, queues: endangered }];
 }
 
-/** Prefers the rates that members report. Brokers count fetched messages, not finished ones. */
+/** Prefers the members' rates: members count finished messages, but brokers count fetched ones. */
 export function flowOf({ brokers, members }: Observations, topic: string): Flow {
   const rates = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
   const work = members.map(({ state }) => state?.work.find((it) => it.topic === topic));
@@ -166,16 +169,16 @@ function topicsBehind({ open, queues }: Evidence) {
     .map(([topic, own]) => ({ topic, open: own, all: byTopic.get(topic) ?? own }));
 }
 
-/** Also checks the group's setting, because a queue looks unordered between two pops. */
 function popsInOrder({ brokers }: Evidence, queues: readonly ObservedQueue[]): boolean {
+  // Between two pops, the POP state of a queue does not show ordering. So the setting is checked too.
   return (
     brokers.some(({ settings }) => settings?.order) || queues.some(({ pop }) => pop?.isOrdered)
   );
 }
 
 /**
- * Whether the members are too few for the incoming messages. Rates can mislead: with a filter, fewer
- * messages go out than come in, and after a burst, the rate stays high for a minute.
+ * Whether the group has too few members for the incoming messages. The rates alone do not prove it: a
+ * filter lets fewer messages out than come in, and a burst keeps the incoming rate high for a minute.
  */
 function isOverloaded(evidence: Evidence, topic: string, queues: readonly ObservedQueue[]) {
   const { brokers, holdersOf, members, timestamp } = evidence;

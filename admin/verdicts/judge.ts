@@ -1,9 +1,8 @@
 /**
- * Derives the verdicts from the observations. No I/O.
+ * Derives the verdicts from the observations, without I/O.
  *
- * The rules run in order, from causes to symptoms. A verdict explains the queues that it names, and
- * later rules skip those queues. For example, an unreadable queue is not also reported as unowned, hot
- * and slow.
+ * The rules run in order, from causes to symptoms. Once a verdict names a queue, later rules skip that
+ * queue. For example, an unreadable queue is not also reported as unowned, hot and slow.
  */
 import { type MessageQueue, showQueue } from '../../client/mod.ts';
 import { bySeverity, findingOf } from '../findings/finding.ts';

@@ -19,8 +19,8 @@ import { type GroupLiteLag, sumLiteLags } from '../groups/lite-lag.ts';
 import type { Cleanup } from '../topics/attributes.ts';
 
 /**
- * A group is behind in a queue whose oldest message has waited this long. Healthy consumers need up
- * to 25 s to commit an offset: one long poll and one commit period.
+ * A group counts as behind in a queue if the oldest unconsumed message has waited this long. Even a
+ * healthy consumer needs up to 25 s to commit an offset: one long poll and one commit period.
  */
 export const BEHIND_MS = 30_000;
 
@@ -41,9 +41,7 @@ export interface ObservedBroker {
   /** Null if the broker does not have the group. */
   readonly settings: GroupSettings | null;
   readonly forbiddenTopics: readonly string[];
-  /** Present only if the group consumes lite topics. */
   readonly lite?: GroupLiteLag | undefined;
-  /** The group's topics that the broker has. */
   readonly topics: readonly ObservedTopic[];
   /** This field and the next two are read only if the group is behind on the broker. */
   readonly isReadable: boolean | null;
@@ -77,7 +75,9 @@ export interface ObservedMember extends GroupMember {
 
 export interface ObservedQueue extends QueueLag {
   readonly offsetMin: number | null;
-  /** True if the group committed offset 0 before messages expired. Brokers also report 0 for none. */
+  /**
+   * True if messages have expired and the group did commit 0. Brokers also report 0 for "no offset".
+   */
   readonly isAtZero?: boolean;
   /** The offset of the first message that has not been delivered. */
   readonly pullOffset: number;
@@ -95,8 +95,8 @@ export interface Recheck {
   readonly pop: PopQueueState | null;
   readonly holders: readonly Holder[];
   /**
-   * If the group has a tag filter: how many of the first delivered messages match the filter. The other
-   * messages are skipped, and must not be counted as finished work.
+   * If the group has a tag filter: how many of the first delivered messages match the filter. Consumers
+   * skip the messages that do not match, so those must not count as finished work.
    */
   readonly matching: number | null;
 }
@@ -128,7 +128,6 @@ export function holdersByQueue(members: readonly ObservedMember[]): Map<string, 
   return Map.groupBy(all, showQueue);
 }
 
-/** Messages that the member has fetched and not finished. */
 export function heldBy({ unfinished, inOrderedHandler }: AssignedQueue): number {
   return unfinished + inOrderedHandler;
 }

@@ -1,4 +1,4 @@
-/** Reads what one master knows about a group. The number of requests depends only on the topics. */
+/** Reads what one master knows about a group. Only more topics make it send more requests. */
 
 import {
   type GroupMembers,
@@ -35,7 +35,7 @@ export interface MasterView {
   readonly canary: CanaryOnMaster;
   readonly messageModel: GroupMembers['messageModel'];
   readonly queues: readonly ObservedQueue[];
-  /** Queues of subscribed topics in which the group has no offset yet. Their lag counts from 0. */
+  /** Queues of subscribed topics in which the group has no offset yet. Their lag starts at offset 0. */
   readonly unstarted: readonly ObservedQueue[];
 }
 
@@ -96,8 +96,8 @@ export async function observeMaster(
 }
 
 /**
- * Adds the queues of the `topics` that are missing from the view. If this master got a topic after the
- * members had left, only the other masters know that the group reads the topic.
+ * Adds the queues of those `topics` that the view lacks. If a topic was created on this master after
+ * the members had disconnected, only the other masters know that the group reads the topic.
  */
 export async function withTopics(
   at: GroupAtMaster,
@@ -214,7 +214,8 @@ async function readLimits({
   try {
     const settings = await connection.direct.brokerConfig(master.address);
     const permission = settings.get('brokerPermission');
-    // Asks only Gantry. RocketMQ's runtime info has nothing useful here, and can take seconds.
+    // Only Gantry has this setting. A Java broker is not asked for its runtime info, because that info
+    // has nothing about aging, and the request can take seconds.
     const info = settings.has('retentionStartsAt')
       ? await connection.direct.runtimeInfo(master.address)
       : undefined;

@@ -68,7 +68,8 @@ export async function observeGroup(
     return { at, view: await observeMaster(at, (members) => askMembers(at, members)) };
   });
   const members = await Promise.all(Array.from(asked.values(), ({ answer }) => answer));
-  // Members tell every master their topics. Without members, a master may know only some topics.
+  // Connected members tell every master which topics they read. If no member is connected, a master may
+  // know only some of the topics, so the views of all masters are joined.
   const views =
     members.length > 0 ? answers.map(({ view }) => view) : await joinViews(clock, answers, gaps);
   const isMissing = views.every(({ broker }) => broker.settings === null) && members.length === 0;
@@ -107,13 +108,14 @@ async function joinViews(
   return (await Promise.all(joined)).flat();
 }
 
-/** Asks for stack traces separately, because a proxy must get them from its client, which is slow. */
 async function askMember(
   { connection: { inspector }, master, group }: GroupAtMaster,
   { clientId }: GroupMember,
   attempt: Attempt,
   withStacks: boolean,
 ): Promise<Pick<ObservedMember, 'state' | 'refusal'>> {
+  // Stack traces get a request of their own, so that the state arrives even if they are late. They are
+  // slow with a proxy, because the proxy must first get them from its client.
   const ask = (options: { withStacks: boolean; isGrpc?: boolean }) =>
     attempt(inspector.memberState(master.address, { group, clientId }, options));
   const answers = inspector.countMemberAnswers(clientId);

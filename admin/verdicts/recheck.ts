@@ -1,6 +1,6 @@
 /**
- * Checks queues that seem stuck a second time. One check cannot tell a stuck message from a message
- * that is being processed, so the verdict "stuck" needs two checks. Healthy groups need only one.
+ * If a queue seems stuck, this file checks it a second time. In a single check, a stuck message looks
+ * the same as a message that is being processed. A healthy group needs no second check.
  */
 import { showQueue } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -112,7 +112,6 @@ async function readProgressAgain(
   return new Map((await Promise.all(asked)).flat());
 }
 
-/** Counts the delivered messages that match the tag filter, starting at the first unfinished one. */
 async function countMatching(
   { masters, first, attempt }: Look,
   suspects: readonly ObservedQueue[],

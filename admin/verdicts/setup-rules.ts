@@ -14,7 +14,6 @@ import {
 import type { VerdictKind } from './texts.ts';
 import { type Cause, type Evidence, lagFacts } from './verdict.ts';
 
-/** Stands for the filter of a member that does not subscribe to the topic. */
 const NO_SUBSCRIPTION = '–';
 
 export function findBans({ brokers, messageModel, open }: Evidence): Cause[] {
@@ -49,14 +48,14 @@ export function findNoMembers(evidence: Evidence): Cause[] {
   return [{ kind: 'noMembers', facts: lagFacts(waiting), queues: waiting }];
 }
 
-/** Whether members may be missing from the list. A Java broker does not know a proxy's clients. */
+/** Whether the group may have unlisted members: a Java broker does not know the clients of a proxy. */
 export function mayHideMembers({ brokers }: Evidence): boolean {
   return brokers.some(
     ({ recentPops, topics }) => recentPops === null && topics.some((it) => it.outPerSecond > 0),
   );
 }
 
-/** POP members may subscribe to different topics, but not with different filters. */
+/** POP members are allowed to have different topics, but not different filters for one topic. */
 export function findDifferentSubscriptions({ members, queues }: Evidence): Cause[] {
   const subscribers = members.filter((member) => topicsOf(member).length > 0);
   return [...new Set(subscribers.flatMap(topicsOf))].toSorted().flatMap((topic): Cause[] => {
@@ -86,7 +85,7 @@ export function findDifferentSubscriptions({ members, queues }: Evidence): Cause
   });
 }
 
-/** Blames members that do not answer for the queues that no other member reports. */
+/** If a stuck queue has no known owner, and some members do not answer, blames those members. */
 export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause[] {
   const silent = members.filter(({ state, refusal }) => state === null && refusal === null);
   const queues = open.filter(
@@ -132,8 +131,8 @@ export function findSharedQueues(evidence: Evidence): Cause[] {
 }
 
 /**
- * Queues that no member owns. Known only if all members are push consumers and have had time to
- * rebalance, because other members do not report all their queues.
+ * Queues that no member owns. Returns none unless all members are push consumers, because other
+ * consumers do not report all their queues. Also returns none while a new member may still rebalance.
  */
 function unownedOf(evidence: Evidence): ObservedQueue[] {
   const { holdersOf, members, open } = evidence;

@@ -1,7 +1,7 @@
 /**
- * Rules about queues that make no progress. Each rule requires that both checks saw the same first
- * unfinished message. The age of that message alone proves nothing, because in a backlog every message
- * is old.
+ * Rules about queues that make no progress. A queue counts as stuck only if the first check and the
+ * recheck (`recheck.ts`) saw the same first unfinished message. The age of that message alone proves
+ * nothing, because in a backlog every message is old.
  */
 import { type MemberState, type PopQueueState, showQueue } from '../../client/mod.ts';
 import { HANG_MS } from '../groups/members.ts';
@@ -40,7 +40,6 @@ interface HeldQueue {
   readonly state: MemberState;
 }
 
-/** Like `HeldQueue`, for a POP queue. */
 interface PoppedQueue {
   readonly queue: ObservedQueue;
   readonly pop: PopQueueState;
@@ -69,7 +68,7 @@ export function findHeldOffsets(evidence: Evidence): Cause[] {
   return mergeCauses(overtaken.map((held) => heldCause('messageHoldsOffset', held)));
 }
 
-/** A member does not hang if it makes progress in any queue, even if other queues wait for a thread. */
+/** A member hangs only if all its queues stand still. A single queue may just wait for a thread. */
 export function findHangingMembers(evidence: Evidence): Cause[] {
   const { members, timestamp } = evidence;
   const held = heldQueues(evidence).filter(({ queue }) => (queue.lagMs ?? 0) >= HANG_MS);
@@ -149,8 +148,8 @@ function poppedQueues({ open }: Evidence): PoppedQueue[] {
 }
 
 /**
- * Whether an ordered member keeps failing on one message. Such a member updates its timestamp at each
- * attempt, and pauses after each failure.
+ * Whether a member that consumes in order keeps failing on one message. There are two signs of this:
+ * the member updates `lastConsumeTimestamp` at each attempt, and it pauses after each failure.
  */
 function isFailingInOrder({ queue, holder, later, state }: HeldQueue): boolean {
   const work = state.work.find(({ topic }) => topic === queue.topic);
@@ -167,7 +166,8 @@ function isOvertaken(
   offset: number,
   unfinished: number,
 ): boolean {
-  // With a canary, it is unknown how many of the later messages were meant for the other version.
+  // With a canary, some later messages were skipped because they were meant for the other version.
+  // Their number is unknown, so the finished messages cannot be counted.
   if (canary !== undefined) return false;
   const delivered = isFiltered(members, topic) ? (recheck?.matching ?? 0) : pullOffset - offset;
   return delivered - unfinished >= Math.max(OVERTAKEN_MIN, unfinished);

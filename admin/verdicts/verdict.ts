@@ -53,7 +53,7 @@ export function placeOf(
   return { topic, brokerName, queueId, queueOffset };
 }
 
-/** Merges causes of the same kind. The result has the facts of the first and the evidence of all. */
+/** Merges causes of one kind. Keeps the first cause's facts, and all queues, members and messages. */
 export function mergeCauses(causes: readonly Cause[]): Cause[] {
   return [...Map.groupBy(causes, ({ kind }) => kind).values()].flatMap((same) =>
     same.slice(0, 1).map((first) => ({

@@ -1,4 +1,4 @@
-/** Handles the requests between a configured master that has come back and its slaves. */
+/** Handles the requests that a configured master and its slaves exchange when the master comes back. */
 import { slaveProgress } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';

@@ -1,4 +1,4 @@
-/** Turns a waiting message into the send that a producer would make to another broker. */
+/** Builds the request that sends a delayed, timed or half message to another broker group. */
 import {
   AUTO_CREATE_TOPIC,
   type DecodedRecord,
@@ -12,17 +12,18 @@ import {
 } from '../../protocol/mod.ts';
 
 const KEPT_FLAGS = SYS_FLAG.compressed | SYS_FLAG.multiTags | SYS_FLAG.compressionMask;
-/** So high that the receiver never makes the message a dead letter. Only this group decides that. */
+/** The retry limit for the receiver. It is so high that only our own group can make dead letters. */
 const RETRIES_MAX = 2 ** 31 - 1;
 
-/** The send header, with the queue id in this broker group; undefined if the message has no topic. */
+/** Undefined if the message names no topic. `queueId` is still the queue id in this broker group. */
 export function escapeHeaderOf(record: DecodedRecord, ownGroup: string) {
   const properties = parseProperties(record.properties);
   const topic = properties.get(PROPERTY.REAL_TOPIC);
   const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? 0);
   if (topic === undefined || !(queueId >= 0)) return undefined;
   const isHalf = record.topic === HALF_TOPIC;
-  // Properties that would delay the message again. For a timed message, `TIMER_OUT_MS` prevents that.
+  // These properties are removed, because they would make the receiver delay the message again. A timed
+  // message keeps its time properties: the receiver ignores them if `TIMER_OUT_MS` is present.
   const waits = [
     PROPERTY.DELAY,
     PROPERTY.TRANSACTION,

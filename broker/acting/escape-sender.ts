@@ -1,7 +1,8 @@
 /**
- * Sends messages of this log to masters of other broker groups. If no master takes a message, it is
- * retried every second, without a limit, and does not hold up other messages. If a master has stored a
- * message but not flushed or replicated it, the message is left to this group's master.
+ * Sends messages from this slave's log to masters of other broker groups. If no master accepts a
+ * message, it is retried every second, without a limit, and does not hold up other messages. If a
+ * master has stored a message but has not flushed or replicated it, the message is not sent again and
+ * does not count as escaped. So this group's own master delivers it after coming back.
  */
 import type { TopicRouteData } from '../../protocol/bodies/mod.ts';
 import {
@@ -29,11 +30,11 @@ import { escapeHeaderOf } from './escape-request.ts';
 
 const SENDS_MAX = 256;
 const SENDING_BYTES_MAX = 8_388_608;
-/** Longer than a master waits for its slaves by default, so that we get the master's answer. */
+/** A master answers only after waiting for its slaves. This timeout is longer than the default wait. */
 const SEND_MS = 5000;
 /** Routes are read again and failed messages are tried again after this time. */
 const ROUND_MS = 1000;
-/** Codes for a message that is stored, but may be lost in a failover. A retry would add a duplicate. */
+/** The receiver has stored the message, but a failover could lose it. A retry would add a duplicate. */
 const UNSAFE = [
   responseCodes.FLUSH_DISK_TIMEOUT,
   responseCodes.FLUSH_SLAVE_TIMEOUT,
@@ -138,7 +139,6 @@ export class EscapeSender {
     }
   }
 
-  /** Resolves with false if the master answered with one of the `UNSAFE` codes. */
   async #sendOne(record: DecodedRecord): Promise<boolean> {
     const { client, config, topics } = this.#parts;
     const group = `InnerProducerGroup_${config.brokerName}_${config.brokerId}`;

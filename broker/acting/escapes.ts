@@ -1,13 +1,14 @@
 /**
- * Records which waiting messages a slave has passed on to other broker groups ("escape"). It holds
- * ranges of messages, and as exceptions the messages that the slave has not sent yet.
+ * Records which delayed, timed and half messages a slave has passed on to other broker groups
+ * ("escape"). Delayed and timed messages are recorded as ranges. `held` lists the exceptions: messages
+ * inside these ranges that have not been passed on yet.
  *
  * Invariant: a message counts as escaped only after another master has acknowledged it. So if this
- * record is lost or old, messages come twice, and none is lost.
+ * record is lost or out of date, messages are delivered twice, but none is lost.
  */
 import type { EscapedMessages } from '../../protocol/bodies/mod.ts';
 
-/** Number of slave reports that a master keeps. It needs a report only until it has caught up. */
+/** A master keeps this many slave reports. It needs one only until it has skipped those messages. */
 const TAKEN_MAX = 16;
 
 export class Escapes {
@@ -51,10 +52,10 @@ export class Escapes {
   }
 }
 
-/** On a master: the messages that slaves have passed on, so the master skips them. Not saved. */
+/** The messages that a master must skip, because its slaves have passed them on. Not saved to disk. */
 export class TakenEscapes {
   #taken: readonly Escapes[] = [];
-  /** True while the master waits for its slaves, and so delivers no waiting messages. */
+  /** True while the master waits for its slaves. Meanwhile it delivers no delayed or timed messages. */
   isAwaited = false;
   /** The log offset after the last half message that has escaped. */
   halvesEnd = 0;

@@ -73,7 +73,8 @@ export class Escaping {
       if (!store.isIntact(queue, range.end)) return;
       queue.entries(range.end, 1, entry);
       if (entry.count === 0 || !entry.isMessage(0)) {
-        // This log has lost the message. The master may still have it, so start a new range after it.
+        // This slave has lost the message, but the master may still have it. The master skips all
+        // messages in the range, so start a new range after the lost message.
         range = { from: range.end + 1, end: range.end + 1 };
         continue;
       }
@@ -102,7 +103,8 @@ export class Escaping {
 
   #beginWalk(): DueWalk | undefined {
     const { escapes, store, timers } = this.#parts;
-    // The master is gone, so settle the adopted timers here. If there is no journal, nothing else does.
+    // Apply the timer progress that this slave has copied from the master. Normally the metadata
+    // journal triggers this, but the group may have no journal.
     timers?.settleAdopted();
     const fromMs = timers?.deliveredMs;
     if (fromMs === undefined) return undefined;
@@ -112,12 +114,14 @@ export class Escaping {
     const isContinued =
       known?.logEnd === logEnd && known.fromMs <= fromMs && fromMs <= known.untilMs;
     const times = isContinued ? known : { fromMs, untilMs: fromMs };
-    // Record where this log starts, because the master's log may begin earlier.
+    // The master's log may have older messages than this log. `logStart` tells it not to skip those.
     escapes.timed = { ...times, logStart: store.minOffset, logEnd };
     return timers?.walkFrom(escapes.timed.untilMs);
   }
 
-  /** Sends only the last copy of each open transaction, unless that copy has escaped already. */
+  /**
+   * A half message can have several copies. Sends only the last copy, unless it has escaped already.
+   */
   *#findHalves(): Generator<void> {
     const { clock, config, sender, escapes, store, transactions } = this.#parts;
     let open = transactions.findOpen();

@@ -1,7 +1,8 @@
 /**
- * The part of a configured master that takes over the progress of its slaves. If
- * `enableSlaveActingMaster` is set, the master does this before it joins the routes ("pre-online"), and
- * refuses sends while too few slaves are in sync.
+ * The part of a configured master that takes over the progress of its slaves: the offsets that were
+ * committed there, and the messages that have escaped. If `enableSlaveActingMaster` is set, the master
+ * does this before it joins the routes ("pre-online"), and refuses sends while too few slaves are in
+ * sync.
  */
 import type { SlaveCommit, SlaveProgress } from '../../protocol/bodies/mod.ts';
 import {
@@ -29,7 +30,7 @@ import type { LightOffsets } from './slave-commits.ts';
 const TICK_MS = 100;
 const ASK_MS = 1000;
 const WARN_MS = 10_000;
-/** How long to look for slaves. A running slave registers with a restarted name server in this time. */
+/** How long to look for slaves. It is enough for a slave to register with a restarted name server. */
 const SEARCH_MS = 15_000;
 
 const WAITS = 'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline';
@@ -53,7 +54,6 @@ export interface MasterSideParts {
   readonly escaped: TakenEscapes;
   readonly members: Members;
   readonly client: Pick<RemotingClient, 'request'>;
-  /** Where this broker serves clients and slaves. */
   readonly addresses: { readonly masterAddress: string; readonly masterHaAddress: string };
   /** Returns the messages that this broker passed on to other groups while it was a slave. */
   readonly ownEscapes: () => SlaveProgress['escaped'];
@@ -63,9 +63,9 @@ export interface MasterSideParts {
 
 export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
-  /** Log offset of the last offset reset. A slave whose journal is not past it may miss that reset. */
+  /** Log offset of the last offset reset. A slave must read past it before its commits are accepted. */
   #resetAt = 0;
-  /** Slaves that have messages which this master has lost. The master waits even if they are down. */
+  /** Slaves that have messages which this master has lost. They are awaited even if they are down. */
   readonly #onlyCopies = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;
@@ -132,7 +132,8 @@ export class MasterSide implements OffsetWatcher {
     const [name, group] = halvesOf(key);
     const topic = topics.find(name);
     if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax || offset < 0) return;
-    // If consumers first used the group on the slave, the master creates it when they connect here.
+    // A group that consumers first used on the slave does not exist on this master yet. Its offset is
+    // accepted anyway, because the master will create the group when the consumers connect.
     const isNew = masterOffset === undefined && groups.mayCreate(group);
     if (groups.peek(group) === undefined && !isNew) return;
     const present = offsets.find(name, group, queueId);
@@ -160,7 +161,8 @@ export class MasterSide implements OffsetWatcher {
       ([id]) => id !== 0,
     );
     this.#answeredMs ??= clock.monotonicMs();
-    // The name servers may have restarted with this machine, and then they know no slave yet.
+    // An empty list of slaves proves nothing at first: the name servers may have restarted together
+    // with this master. So a master that may lack messages keeps looking for slaves for `SEARCH_MS`.
     const isEarly = slaves.length === 0 && clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
     const { elections: roles, follower } = replication;
     if (isEarly && (roles.mayLackTail || !follower.hasMessagesFrom(0))) return;
@@ -181,7 +183,7 @@ export class MasterSide implements OffsetWatcher {
     }
   }
 
-  /** True at once for RocketMQ and older Gantry slaves, because they have no progress to hand over. */
+  /** A RocketMQ slave or an older Gantry slave has no progress to hand over, so it counts as done. */
   async #hasHandedOver(id: number, slave: string): Promise<boolean> {
     const { addresses, client, config, replication } = this.#parts;
     const { startMs } = replication.elections;

@@ -34,7 +34,7 @@ export class Members {
     this.#timer?.cancel();
   }
 
-  /** Called on a slave that cannot reach the listed master, which may have gone or been replaced. */
+  /** Asks the name servers again. A slave calls this if it cannot reach the master that they list. */
   doubtMaster(): void {
     const { clock, registration } = this.#parts;
     this.#dueMs = Number.NEGATIVE_INFINITY;

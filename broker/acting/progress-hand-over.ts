@@ -9,7 +9,7 @@ const COMMITS_A_REQUEST = 10_000;
 
 type Client = Pick<RemotingClient, 'request'>;
 
-/** Resolves with false if a retry is needed. The slave has applied the journal up to `journalOffset`. */
+/** Resolves with false if a retry is needed. `journalOffset` is the slave's position in the journal. */
 export async function handOverProgress(
   client: Client,
   master: FollowedMaster & { readonly journalOffset: number },
@@ -28,7 +28,7 @@ export async function handOverProgress(
         body: slaveProgress.encode(part),
       });
       if (header.startMs === master.startMs) continue;
-      // The master has restarted since the slave compared the logs.
+      // The master has restarted since the slave compared its own log with the master's log.
       onOtherProcess(header.startMs);
       return false;
     }
@@ -47,12 +47,13 @@ function partsOf({ commits, escaped }: SlaveProgress): SlaveProgress[] {
   }));
 }
 
-/** For a RocketMQ or older Gantry master: commits each offset, unless the master has changed it. */
 async function commitEach(
   client: Client,
   { address }: FollowedMaster,
   { commits }: SlaveProgress,
 ): Promise<void> {
+  // A RocketMQ master or an older Gantry master knows only ordinary commits. So the slave commits each
+  // offset like a consumer, unless the master has changed that offset meanwhile.
   const { QUERY_NOT_FOUND, SUBSCRIPTION_GROUP_NOT_EXIST, TOPIC_NOT_EXIST } = responseCodes;
   for (const { key, masterOffset, offset, queueId } of commits) {
     const [topic, consumerGroup] = halvesOf(key);

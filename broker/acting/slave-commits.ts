@@ -1,17 +1,17 @@
 /**
- * Keeps the offsets that consumers have committed at this slave, until its master has them. An older
- * offset from the master does not replace a kept offset. But if the master resets, lowers or deletes
- * its offset, the master wins.
+ * Keeps the offsets that consumers have committed at this slave, until the master has them. When the
+ * slave copies an outdated offset from the master, the kept offset stays. But if the master has reset,
+ * lowered or deleted its offset, the master wins.
  *
- * Bound: one entry for each committed offset, and committed offsets have a limit. Offsets in light
- * queues are in no other table of a slave, and are limited by `KEYS_MAX`.
+ * Bound: there is one entry for each committed offset, and the table of consumer offsets has a limit.
+ * On a slave, offsets in light queues are not in that table, so `KEYS_MAX` limits them.
  */
 
 import type { GroupOffsets, SlaveCommit } from '../../protocol/bodies/mod.ts';
 import { Failure, halvesOf } from '../../protocol/mod.ts';
 import { type ConsumerOffsets, type OffsetWatcher } from '../offsets/consumer-offsets.ts';
 
-/** Once this many topic and group pairs are kept, new pairs of light queues are ignored. */
+/** Once this many `topic@group` keys are kept, the slave refuses new keys of light queues. */
 const KEYS_MAX = 100_000;
 
 export interface LightOffsets {
@@ -24,7 +24,6 @@ export class SlaveCommits implements OffsetWatcher {
   readonly #offsets: ConsumerOffsets;
   readonly #light: Pick<LightOffsets, 'isQueue'>;
   readonly #onChange: () => void;
-  /** By key and queue id. */
   readonly #commits = new Map<string, Map<number, SlaveCommit>>();
   #isRestoring = false;
 

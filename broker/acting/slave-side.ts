@@ -1,6 +1,7 @@
 /**
- * The part of a configured slave that works without the master. It keeps the slave's own progress, acts
- * as master while the master is down, and hands the progress over whenever it follows a master.
+ * The part of a configured slave that works without the master. It keeps the slave's own progress: the
+ * offsets committed at the slave, and the messages that have escaped. It acts as master while the
+ * master is down, and hands the progress over whenever it follows a master.
  *
  * The progress is saved twice a second. It refers to offsets in the log. So when the log is truncated,
  * the progress is shortened too, and saved at once.
@@ -59,11 +60,10 @@ export class SlaveSide implements Saved<SlaveProgress> {
   readonly #commits: SlaveCommits;
   readonly #sender: EscapeSender;
   #escapes = new Escapes();
-  /** The timer that runs `Escaping`, and the end of the log when it was started. */
   #escaping: { readonly timer: Timer; readonly logEnd: number } | undefined;
   #timers: Timer[] = [];
   #isHandingOver = false;
-  /** Start time of the master that accepted a complete hand-over. Newer commits may exist. */
+  /** Start time of the master that accepted a complete hand-over. Later commits do not clear it. */
   #takenByStartMs: number | undefined;
   isUnsaved = false;
   isActing = false;
@@ -100,8 +100,9 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   /**
-   * Whether the master that started at `startMs` may join the routes. Consumers keep committing at this
-   * slave until then, so one complete hand-over is enough, even if newer commits exist.
+   * Whether the master that started at `startMs` is allowed to join the routes. One complete hand-over
+   * is enough. Newer commits are not waited for, because consumers keep committing here until the
+   * master joins.
    */
   hasHandedOverTo(startMs: number): boolean {
     if (this.isActing || this.#sender.isSending || !this.#escapes.isEmpty) return false;
@@ -189,7 +190,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     return silentMs <= config.haSendHeartbeatInterval + LATE_MS;
   }
 
-  /** The slave acts as master only if neither the slave nor the name servers see the master. */
+  /** The slave acts as master only if it has lost the master, and the name servers have lost it too. */
   #chooseToAct(hasMaster: boolean): void {
     const { config, members, runtime } = this.#parts;
     const firstId = Math.min(...(members.addresses?.keys() ?? []));

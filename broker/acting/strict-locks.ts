@@ -50,7 +50,6 @@ export function strictLockHandlers(parts: StrictLockParts): LockHandlers {
   };
 }
 
-/** Sends the request to the other brokers of the group. Returns the bodies of timely answers. */
 async function askOthers(
   { client, members, role }: StrictLockParts,
   name: Names,

@@ -51,7 +51,6 @@ export interface GroupParts {
   readonly offsets: ConsumerOffsets;
   readonly address: string;
   readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
-  /** Removes what all parts of the broker keep for the group (`composition/deletions.ts`). */
   readonly forgetGroup: (group: string, withOffsets: boolean) => Promise<void>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Deletes lists of topics and of groups. All names are checked first. Then each name goes through the
- * handler for a single name, so it is replicated and refused like a single deletion. The list is split
- * into parts, with other requests in between. After a failure, the earlier parts stay deleted.
+ * Deletes lists of topics and of groups. All names are checked first. Then each name is passed to the
+ * handler for single deletions, so the same replication and refusals apply. The list is deleted in
+ * parts, and other requests run between the parts. After a failure, the earlier parts stay deleted.
  */
 import { groupDeletions, topicList } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';

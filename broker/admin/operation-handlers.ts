@@ -48,7 +48,7 @@ export interface OperationParts {
   readonly configFile: string | undefined;
 }
 
-/** Values of `READ_AHEAD_MODE`, which are those of the system call `madvise`. */
+/** Whether each `READ_AHEAD_MODE` reads ahead. The numbers come from the system call `madvise`. */
 const READ_AHEAD = new Map([
   [0, true],
   [1, false],

@@ -1,6 +1,6 @@
 /**
- * Tells tools what a POP group has in flight. Only the broker knows this: POP consumers have no
- * queues of their own. The request never loads the state, so it costs nothing where nobody pops.
+ * Tells tools which messages a POP group has in flight. Only the broker knows this, because POP
+ * consumers own no queues. The request never loads the POP state, so it costs nothing if nobody pops.
  */
 import {
   type PopGroupState,
@@ -68,7 +68,6 @@ function findStage(parts: PopParts, queue: GroupQueue, offset: number): PopGroup
   return offset < next ? 'passed' : 'waiting';
 }
 
-/** Empty if the topic was deleted, or the group no longer pops from the queue. */
 function stateOf(parts: PopParts, queue: GroupQueue): PopQueueState[] {
   const { inflight, lock, next, oldestOffset, queueId, topic } = queue;
   const stored = parts.topics.find(topic)?.stored.queue(queueId);
@@ -114,7 +113,7 @@ function findOldest(
   };
 }
 
-/** Undefined if another request, such as a pull, has moved the offset since the last pop. */
+/** The next offset to pop. Undefined if another request, such as a pull, has changed the offset. */
 function findNext({ offsets }: PopParts, queue: GroupQueue): number | undefined {
   const { committed, group, next, queueId, topic } = queue;
   return offsets.find(topic, group, queueId) === committed ? next : undefined;

@@ -1,6 +1,6 @@
 /**
- * Requests of tools that only a connected client can answer. The broker passes them on to the
- * client and returns its answer.
+ * Handles requests from tools that the broker cannot answer itself. The broker forwards each request to
+ * a connected client, and returns the client's answer.
  */
 
 import { consumerStatus } from '../../protocol/bodies/mod.ts';

@@ -1,6 +1,5 @@
 /**
- * Requests of operators that change the offsets of a group: to a time, to a number, or to those of
- * another group.
+ * Handles requests that set a group's offsets to a time, to a number, or to another group's offsets.
  */
 import { correctionOffsets, type MessageQueue, resetOffsets } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, isLightName } from '../../protocol/mod.ts';
@@ -70,7 +69,7 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
     CLONE_GROUP_OFFSET: ({ header: { srcGroup, destGroup, topic } }) => {
       const cloned = topic === undefined ? offsets.topicsOf(srcGroup) : [topic];
       for (const name of cloned) {
-        // For a light queue, this table holds only a pending reset, which must not be copied.
+        // For a light queue, `offsets` holds only a pending reset. A reset must not be copied.
         const isReset = isLightName(name) && offsets.findReset(name, srcGroup, 0) !== undefined;
         if (!isReset) offsets.copy(name, srcGroup, destGroup);
       }

@@ -47,12 +47,11 @@ export interface RuntimeFacts {
     readonly end: number;
   }[];
   readonly openTransactions: number;
-  /** `unacked` counts POP messages, if known. `waitingNotes` counts timed messages that record pops. */
+  /** Counts of unacknowledged POP messages (if known) and of revive notes on the timer wheel. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
-  /** Runtime info about backups, tiered storage and encryption keys, if the group uses them. */
   readonly backups?: Readonly<Record<string, string>> | undefined;
-  /** Runtime info that the other brokers of a group with elections read. */
+  /** Runtime info for the other brokers of this broker's group, if the group has elections. */
   readonly group?: Readonly<Record<string, string>> | undefined;
   readonly timed: {
     readonly waiting: number;
@@ -97,7 +96,7 @@ export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
     ...times(facts),
     ...delays(facts),
     ...timed(facts),
-    // Not in RocketMQ. A broker must not be removed while it has open transactions.
+    // Only Gantry reports this, because a broker must not be removed while it has open transactions.
     openTransactions: String(facts.openTransactions),
     ...popped(facts.pop),
     ...storage(facts),

@@ -8,14 +8,13 @@ import { assert, type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts'
 
 const SAMPLE_MS = 10_000;
 /**
- * Number of totals to sample in one turn: about a millisecond of work, so that requests do not
- * wait.
+ * Number of totals to sample in one turn. They take about a millisecond, so requests are not delayed.
  */
 const TOTALS_A_TURN = 500;
 /**
- * For each time span, the number of samples to keep and the number of sampling rounds between them. The
- * spans are a minute, an hour and a day, as in RocketMQ. `tenMinutes` must be last, because most
- * histories have no ring buffer for it.
+ * Each time span has two numbers: how many samples to keep, and how many sampling rounds lie between
+ * two samples. RocketMQ has the spans minute, hour and day. `tenMinutes` must be last, because most
+ * histories leave it out by using a shorter array.
  */
 const SPANS = { minute: [7, 1], hour: [7, 60], day: [25, 360], tenMinutes: [61, 1] } as const;
 
@@ -35,8 +34,8 @@ export interface Total {
 type ReadTotals = (key?: string) => Iterable<Total>;
 
 /**
- * A history has one ring for each span. A ring has a spare slot, because during a sampling round
- * the times are one sample ahead of some totals.
+ * Where the ring of each span lies in a history's array. Each ring has a spare slot, because a sampling
+ * round records its time first. Until the round ends, some totals are one sample behind the times.
  */
 const rings = new Map<string, { start: number; slots: number; every: number }>();
 let slotCount = 0;
@@ -52,7 +51,6 @@ class History {
   /** The number and time of the round before the first sample. The total was zero in that round. */
   readonly beginRound: number;
   readonly beginMs: number;
-  /** Totals at the last midnight and at the one before. */
   readonly midnights: [number, number] = [0, 0];
   round = 0;
 
@@ -133,8 +131,7 @@ export class Statistics {
   }
 
   /**
-   * The total at the last midnight, or `back` midnights earlier; 0 if the broker was not running
-   * then.
+   * The total at the last midnight, or `back` midnights earlier; 0 if the broker was not running then.
    */
   atMidnight(name: string, key: string, back: 0 | 1): number {
     return this.#find(name, key)?.midnights[back] ?? 0;

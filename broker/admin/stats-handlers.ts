@@ -45,7 +45,7 @@ export interface StatsParts extends ProgressParts {
 }
 
 const NO_TIME = -1;
-/** Queues between two pauses. Each needs a log read for the time of its last consumed message. */
+/** Pause after this many queues, because each queue needs a read from the log to get a store time. */
 const QUEUES_PER_STEP = 256;
 
 export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -122,7 +122,8 @@ function progressOf(
 ): Progress[] {
   const connected = parts.consumers.find(group);
   const ofAny = connected && topicsOfMembers(connected);
-  // RocketMQ counts only the topics of the last heartbeat. But POP members may have different topics.
+  // RocketMQ counts only the topics of the last heartbeat. But the members of a POP group may have
+  // different topics, so a topic also counts if any member has it and the group has popped from it.
   const subscribed = {
     has: (topic: string): boolean =>
       connected?.subscriptions.has(topic) === true ||
@@ -172,8 +173,9 @@ function committedOffset(
 }
 
 /**
- * The offset of a group as mqadmin expects it. For a static topic, mqadmin uses the newest part
- * whose offset is not -1, and compares that with the end of the logical queue.
+ * The offset of a group as mqadmin expects it. For a static topic, that is an offset in the logical
+ * queue, or -1: mqadmin takes the newest part whose offset is not -1, and compares it with the end of
+ * the queue.
  */
 function reportedOffset(
   { offsets, topics }: StatsParts,

@@ -15,7 +15,7 @@ const SLICE_MS = 0.2;
 /** Limits a slice by steps as well as by time, because a simulated clock stands still during work. */
 const SLICE_STEPS = 512;
 const PAUSE_MS = 1;
-/** A page ends at this size or age, so that it is quick to parse and comes before any timeout. */
+/** A page ends at this size or after this time. This keeps parsing quick and avoids timeouts. */
 const PAGE_BYTES = 256 * 1024;
 const PAGE_MS = 1000;
 
@@ -51,7 +51,7 @@ export function summaryHandlers(
       try {
         while (page.addSlice()) {
           await (page.load ?? sleep(clock, PAUSE_MS));
-          // Do not read further: a broker that stops closes its connections first, and then its store.
+          // A broker that stops closes its connections and then its store, so reading on is not safe.
           if (connection.closed) throw new Failure('ServiceNotAvailable', CLOSED);
         }
       } finally {

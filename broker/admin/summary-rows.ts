@@ -22,7 +22,7 @@ const READS_MAX = 20_000;
 /** A wait for the disk counts as this many reads. */
 const READS_A_WAIT = 10;
 const QUEUES_A_STEP = 32;
-/** Time for a new member to commit its first offset. It may begin at the end of the topic. */
+/** How long a missing offset does not count as lag: a new member may still start at the topic's end. */
 const STARTING_MS = 20_000;
 const HOUR_MS = 3_600_000;
 const UNKNOWN = [null, null] as const;
@@ -44,7 +44,7 @@ interface LiteLag {
   readonly oldest: readonly { readonly earliestUnconsumedTimestamp: number }[];
 }
 
-/** The result of a step that has finished no row. The next step must await it if it is a promise. */
+/** The result of a step that produced no row. If it is a promise, await it before the next step. */
 type Pause = undefined | Promise<void>;
 export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | Pause;
 
@@ -145,7 +145,7 @@ export class SummaryRows {
     return [group, topics, members, isEnabled, sum, ageMs, outPerSecond];
   }
 
-  /** `parent` is the parent of the group's lite topics. The group needs no offsets in that topic. */
+  /** `parent` is the parent topic of the group's lite topics. A missing offset there is not lag. */
   *#groupRow(
     group: string,
     parent: string | undefined,

@@ -50,9 +50,8 @@ export interface TopicParts {
   readonly largeBodies: LargeBodies;
   readonly offsets: ConsumerOffsets;
   readonly consumers: Consumers;
-  /** Removes what all parts of the broker keep for the topic (`composition/deletions.ts`). */
   readonly forgetTopic: (topic: Topic) => void;
-  /** Removes the queues of a topic whose settings are already gone, through the journal. */
+  /** Uses the metadata journal to remove the queues of a topic whose settings are already deleted. */
   readonly removeQueues: (name: string) => void;
 }
 
@@ -208,7 +207,7 @@ function requireNumbers({ topicName, readQueueNums, writeQueueNums, perm }: Topi
   }
 }
 
-/** Topics named like the cluster or the broker belong to the broker, as in TopicConfigManager. */
+/** A topic with the name of the cluster or the broker is a system topic too, as in RocketMQ. */
 function requireNoSystemTopic(config: BrokerConfig, topic: string): void {
   if (!config.validateSystemTopicWhenUpdateTopic) return;
   const isOwn = predefinedTopics(config).some(({ topicName }) => topicName === topic);

@@ -3,12 +3,13 @@
  * copy recovers as after a crash.
  *
  * The copy has the log and whatever cannot be derived from the log. Recovery rebuilds queues and index.
- * An empty table makes it rebuild the light queues too. The order of copying keeps the copy consistent:
+ * The copy has an empty `gantry-light/table`, which makes recovery rebuild the light queues too. The
+ * order of copying keeps the copy consistent:
  *
  * - The log comes after the other files. So it has every message that they refer to.
- * - A compacted queue's records and state are copied from one moment. Recovery rebuilds the rest.
+ * - A compacted queue's records and state are taken at the same moment. Recovery rebuilds the rest.
  * - The newest file of the log comes first, because retention removes the oldest files meanwhile.
- * - Changes to the table of topics come before the table, because a newer table includes them.
+ * - The files with topic changes come before the topic table. A table saved meanwhile includes them.
  *
  * The log only grows, unless a replica truncates it to match a new master. If that happens, the copy
  * fails, because its files may not match.
@@ -19,7 +20,7 @@ import { KEY_ID, PASSWORD_PREFIX } from '../keys/key.ts';
 import { BLOCK_BYTES, paddingAfter, tarHeader } from './tar.ts';
 
 const CHUNK_BYTES = 256 * 1024;
-/** The checkpoint is copied before the extents. Recovery accepts extents that are newer than it. */
+/** The order matters: recovery accepts a `gantry-extents` that is newer than the `checkpoint`. */
 const ROOT_FILES = ['gantry.json', 'checkpoint', 'gantry-extents', 'epochFileCheckpoint'];
 const ZEROS = Buffer.alloc(CHUNK_BYTES);
 const READS_MAX = 100;
@@ -35,8 +36,8 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
     const bytes = readUnchanged(disk, `${folder}/${name}`);
     if (bytes.length > 0) yield* small(name, bytes);
   }
-  // Look for the light queues' folder after copying the checkpoint, because the folder is created
-  // before the checkpoint advances.
+  // Look for the folder of the light queues only after copying the checkpoint. The broker creates the
+  // folder before it advances the checkpoint, so a folder that this checkpoint needs exists by now.
   if (disk.exists(`${folder}/gantry-light`)) yield* small('gantry-light/table', Buffer.alloc(0));
   for (const path of compactedQueuesIn(disk, folder)) yield* compacted(disk, folder, path);
   yield* log(disk, folder);
@@ -52,7 +53,7 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   yield Buffer.alloc(2 * BLOCK_BYTES);
 }
 
-/** Ids of the keys that encrypt the passwords. Also reads `.bak`, because saving renames the file. */
+/** Ids of the keys that encrypt the passwords. During a save, only the `.bak` file may exist. */
 export function keyIdsOfStore(disk: Disk, folder: string): string[] {
   requireStore(disk, folder);
   const path = `${folder}/config/gantry-users.json`;
@@ -154,7 +155,7 @@ function* large(name: string, file: OpenFile, bytes: number): Generator<Buffer> 
   yield Buffer.alloc(paddingAfter(bytes));
 }
 
-/** `path` is `TOPIC/QUEUE`. Open files stay readable when a compaction replaces them. */
+/** `path` is `TOPIC/QUEUE`. Opens all files first, so that they stay readable if a compaction runs. */
 function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer> {
   const [own, records] = [`compaction/gantry/${path}`, `compaction/compactionLog/${path}`];
   const readState = (): Buffer | undefined =>
@@ -171,7 +172,7 @@ function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer>
     }
     if (state.length > 0) yield* small(`${own}/state.json`, state);
     for (const [index, file] of (files as OpenFile[]).entries()) {
-      // Copy 8 more bytes, because the last record may end with zeros.
+      // `endOfData` skips trailing zeros, but the last record may end with zeros. So copy 8 more bytes.
       const bytes = Math.min(file.size(), endOfData(file) + 8);
       yield* large(`${records}/${names[index]?.name}`, file, bytes);
     }

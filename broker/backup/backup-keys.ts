@@ -1,4 +1,4 @@
-/** Compares the keys that backups need with the key file, and with the keys of the passwords. */
+/** Tracks which encryption keys the backups need, and whether the key file still has those keys. */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import type { AppendStore } from '../../store/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
@@ -27,7 +27,7 @@ export class BackupKeys {
     };
   }
 
-  /** Retired password keys that were in use after backup `last`. A restore to that time needs them. */
+  /** Keys that encrypted passwords after backup `last`, but no longer do. A restore may need them. */
   usedSince(last: Backup | undefined): string[] {
     if (last === undefined) return [];
     const ids: string[] = [];
@@ -40,7 +40,7 @@ export class BackupKeys {
     return ids.filter((id) => !this.#users.keyIds.includes(id));
   }
 
-  /** The cluster's last backup. It tells a new group without keys whether backups are encrypted. */
+  /** A new group without a key file reads this backup to learn whether the cluster encrypts backups. */
   async findLastOfCluster(bucket: Bucket, { cluster, id }: Origin): Promise<Backup | undefined> {
     if (this.file.path !== '') return undefined;
     try {
@@ -52,8 +52,9 @@ export class BackupKeys {
     }
   }
 
-  /** Whether a backup is needed to record a key from `usedSince`, or to stop needing a dropped key. */
   callsForBackup(last: Backup | undefined): boolean {
+    // A new backup is needed if the last one depends on a key that was removed from the key file and
+    // that a new backup would not need. It is also needed to record the keys from `usedSince`.
     if (last === undefined) return false;
     const avoidable = (last.otherKeyIds ?? []).filter((id) => !this.#users.keyIds.includes(id));
     const hasDropped = [last.keyId, ...avoidable].some((id) => this.isDropped(id));

@@ -35,7 +35,9 @@ interface Sources {
 interface Group {
   readonly group: { readonly replication: Replication; readonly role: BrokerRole };
   readonly journal: MetadataJournal;
-  /** `prepareReplica` records the light queues that have no message in the log, for a restore. */
+  /**
+   * `prepareReplica` records the light queues that have no message in the log. A restore needs that.
+   */
   readonly light: { prepareReplica(): Promise<void> };
   readonly users: Users;
   readonly userSharing: {
@@ -111,7 +113,7 @@ function keepRestored({ config, store }: Sources): void {
   });
 }
 
-/** Whether this broker takes the backup. In a group without elections, each configured broker does. */
+/** Whether this broker takes the backup. In a group without elections, every broker is chosen. */
 function isChosen({ replication }: Group['group']): Promise<boolean> {
   return Promise.resolve(replication.elections.isChosenForBackups());
 }
@@ -149,10 +151,11 @@ function takeFrom(
         [before?.keyId ?? NO_KEY, ...userSharing.keyIds],
         userSharing.groups.encrypting,
       );
-    // Call `chooseKey` first because it may throw. Otherwise useless snapshots would fill the log.
+    // `chooseKey` throws if a key is missing. Call it before the snapshot is written, or else each
+    // failed attempt would add a useless snapshot to the log.
     chooseKey();
     const marked = await mark(last?.sum, signal);
-    // Check again: a replica may have joined while the master waited, and should then take the backup.
+    // Check again: if a replica has joined meanwhile, that replica takes the backup, not the master.
     if (!(await isChosen(group))) return undefined;
     const key = chooseKey();
     const passwordKeyIds = [

@@ -4,15 +4,16 @@
  *     CLUSTER/log/ID/GROUP/START_END_PREVIOUS_SUM                            a part of the log
  *     CLUSTER/backups/ID/GROUP/TIME_FOLLOWS_START_END_HEAD_BYTES_SUM.json    a manifest
  *
- * A part has whole records from one file of the log. Its SUM is the SHA-256 of PREVIOUS and its bytes,
- * and PREVIOUS is the beginning of the SUM of the part before it. So the parts form chains, and a log
- * that was truncated and has grown again makes a branch. An object key always names the same bytes.
+ * A part has whole records from one file of the log. Its SUM is the SHA-256 of PREVIOUS and of the
+ * part's bytes. PREVIOUS is the beginning of the SUM of the part before it. So the parts form a chain.
+ * If the log is truncated and grows again, the chain forks. An object key always names the same bytes.
  *
- * A manifest is written last. Its key has all that scheduling and retention need, so they only list.
+ * A backup writes its manifest last. The manifest's object key has all facts that scheduling and
+ * retention need, so they can list the bucket without reading any object.
  *
- * An encrypted object has `.KEY` after its SUM, the id of its encryption key. The SUM of such a part is
- * hidden by that key, so each key has chains of its own. A manifest also has `-KEY` there for each
- * other key that its passwords need.
+ * In the name of an encrypted object, `.KEY` follows the SUM. KEY is the id of the encryption key. The
+ * SUM of an encrypted part is an HMAC with that key, so each key has its own chains. In the name of a
+ * manifest, one `-KEY` follows for each other key that the passwords in the backup need.
  */
 import { createHash, type Hash } from 'node:crypto';
 import type { Bucket } from '../../bucket/mod.ts';
@@ -29,7 +30,7 @@ export interface Origin {
 }
 
 export interface Part {
-  /** Log offsets. A file's last part ends at the file's end, but omits the unused bytes there. */
+  /** Log offsets. The last part of a file ends at the file's end, but stores no unused bytes. */
   readonly start: number;
   readonly end: number;
   /** `linkOf` the previous part, or `NO_LINK`. */
@@ -45,8 +46,8 @@ export interface StoredPart extends Part {
 
 export interface Backup extends Origin {
   /**
-   * The store time of the backup's last record, which ends a metadata snapshot. It is raised if needed
-   * to be later than the previous backup, so it names and orders backups even if a clock was wrong.
+   * The store time of the backup's last record, which ends a metadata snapshot. This time names and
+   * orders the backups. So if a clock was wrong, it is raised to be later than the previous backup.
    */
   readonly timeMs: number;
   /** The time of the backup whose log this backup continues; 0 if there is none. */
@@ -56,7 +57,6 @@ export interface Backup extends Origin {
   readonly end: number;
   /** `linkOf` the backup's last part. */
   readonly head: string;
-  /** The bytes that the backup added to the bucket. */
   readonly addedBytes: number;
   /** When the backup was written, by the bucket's clock; absent until the bucket has listed it. */
   readonly writtenMs?: number;
@@ -68,7 +68,7 @@ export interface Backup extends Origin {
 }
 
 export interface Manifest {
-  /** The restored store must use the same values for these two options. */
+  /** The restored store must use the same values for this option and the next. */
   readonly mappedFileSizeCommitLog: number;
   readonly timerPrecisionMs: number;
   readonly takenBy: string;
@@ -79,7 +79,7 @@ export interface Manifest {
   readonly compacted?: readonly CompactedQueue[] | undefined;
 }
 
-/** `objects` hold the queue's records, each up to the queue offset `end`; see `compacted.ts`. */
+/** Each of the `objects` holds records of the queue up to the queue offset `end` (`compacted.ts`). */
 export type CompactedQueue = CompactedOffer['queues'][number] & {
   readonly objects: readonly { readonly end: number; readonly sum: string }[];
 };
@@ -99,7 +99,6 @@ export function linkOf({ sum }: Part): string {
   return sum.slice(0, NO_LINK.length);
 }
 
-/** Starts the checksum of a part. The caller adds the part's bytes. */
 export function beginSum(previous: string): Hash {
   return createHash('sha256').update(previous);
 }

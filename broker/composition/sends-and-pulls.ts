@@ -1,30 +1,10 @@
 /** Creates the parts that the handlers of sends and pulls use. */
 
-import { type MetricsRegistry, meter, showInternalErrors } from '../../metrics/mod.ts';
-import { bufferBytesMaxOf, refusalsOf } from '../../remoting/mod.ts';
-import { formatAddress, type Runtime } from '../../runtime/mod.ts';
-import { MessageStore } from '../../store/mod.ts';
-import { MetricExport } from '../../telemetry/mod.ts';
-import { TakenEscapes } from '../acting/escapes.ts';
-import { Statistics } from '../admin/statistics.ts';
-import { totals } from '../admin/totals.ts';
-import { bucketOf, createBackups, type OpenBucket } from '../backup/backups.ts';
-import type { Restored } from '../backup/restoring.ts';
+import { formatAddress } from '../../runtime/mod.ts';
 import { CanaryPulls } from '../canary/canary-pulls.ts';
-import { HeldMemory } from '../clients/held-memory.ts';
 import { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
-import { type BrokerConfig, hasElections } from '../config.ts';
-import { DelayService } from '../delays/delay-service.ts';
 import { Duplicates } from '../idempotence/duplicates.ts';
-import { StoreCounts } from '../limits/counts.ts';
-import { observeUse, useHandlers } from '../limits/shown-use.ts';
-import { UseSharing } from '../limits/use-sharing.ts';
-import type { LightService } from '../lite/light-service.ts';
-import { LargeBodies } from '../metadata/large-bodies.ts';
-import { type BrokerMeter, brokerMetrics } from '../metrics.ts';
 import { timePulls } from '../monitoring/request-times.ts';
-import { wasWrittenElsewhere } from '../offsets/broker-name-check.ts';
-import { PopService } from '../pop/pop-service.ts';
 import { ColdReads } from '../pulling/cold-reads.ts';
 import { KnownTerms } from '../pulling/known-terms.ts';
 import { LongPolling } from '../pulling/long-polling.ts';
@@ -34,24 +14,8 @@ import { AddedProperties } from '../sending/added-properties.ts';
 import { BornHosts } from '../sending/born-hosts.ts';
 import type { SendingParts } from '../sending/parts.ts';
 import { UniqueKeys } from '../sending/unique-keys.ts';
-import { LateMessages } from '../static-topics/late-messages.ts';
-import { NamedMessages } from '../storing/named-messages.ts';
-import { storeOptions } from '../storing/store-options.ts';
-import { type OpenTierThreads, Tiering } from '../tier/tiering.ts';
-import { Transactions } from '../transactions/transactions.ts';
-import { KeyRotation } from '../users/key-rotation.ts';
-import { UserSharing } from '../users/user-sharing.ts';
-import {
-  addressOf,
-  type Base,
-  type Core,
-  type CorePorts,
-  createCore,
-  sourceOf,
-  storeHostOf,
-} from './core.ts';
+import { addressOf, type Base, type Core, storeHostOf } from './core.ts';
 import type { Delivery } from './delivery.ts';
-import { openLight } from './light-queues.ts';
 
 export function createSending(
   base: Base,

@@ -31,6 +31,7 @@ const known = MODES.flatMap((mode): Case[] => [
   [mode, ['old', 'old', 'old'], false],
   [mode, ['uncopied', 'none', 'none'], false],
   [mode, ['none', 'none', 'message'], true],
+  [mode, ['noEpochs', 'noEpochs', 'old'], true],
 ]);
 
 test.each([

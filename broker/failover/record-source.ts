@@ -56,9 +56,12 @@ async function askAll(replication: Replication, wanted: WantedRecord) {
 
 async function askOne(replication: Replication, address: string, wanted: WantedRecord) {
   const copy = await askForRecord(replication, address, wanted.offset);
+  if (replication.epochAt(wanted.offset) !== undefined) {
+    return wanted.isValid(copy) ? copy : askWithoutEpoch(replication, address, wanted);
+  }
   if (!wanted.isValid(copy)) return undefined;
   // Without an epoch, check the copy's content: a former master may have another record at this offset.
-  if (replication.epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
+  if (wanted.resembles(copy)) return copy;
   for (const { bytes, offset } of wanted.findWitnesses(copy)) {
     const theirs = await askForRecord(replication, address, offset);
     if (bytes.equals(theirs.subarray(0, bytes.length))) return copy;
@@ -66,8 +69,18 @@ async function askOne(replication: Replication, address: string, wanted: WantedR
   return undefined;
 }
 
+/** Asks a broker that may have lost its epochs. Then only the content shows that the copy is right. */
+async function askWithoutEpoch({ client }: Replication, address: string, wanted: WantedRecord) {
+  const copy = await askForRecord({ client, epochAt: () => undefined }, address, wanted.offset);
+  return wanted.isValid(copy) && wanted.resembles(copy) ? copy : undefined;
+}
+
 /** Fetches a record. The result is empty unless the other broker has the same epoch at `offset`. */
-export async function askForRecord({ client, epochAt }: Replication, from: string, offset: number) {
+export async function askForRecord(
+  { client, epochAt }: Pick<Replication, 'client' | 'epochAt'>,
+  from: string,
+  offset: number,
+) {
   const { epoch = -1, start: epochStart = -1 } = epochAt(offset) ?? {};
   const header = { offset, epoch, epochStart };
   return (await client.request(from, brokerRequests.COPY_LOG_RECORD, { header })).body;

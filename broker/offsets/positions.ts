@@ -12,9 +12,12 @@ export function safeStartOf(
   offset: number,
   endAtLoss: number,
 ): number {
-  const { next = 0, setBack } = position ?? {};
-  const start = Math.min(offset, Math.max(next, endAtLoss));
-  // A Java client never lowers the offset in its local file, so that offset may predate the loss.
+  const start = Math.min(offset, Math.max(position?.next ?? 0, endAtLoss));
+  return repeatSetBack(position?.setBack, start);
+}
+
+/** A Java client never lowers the offset in its local file, so that offset may predate the loss. */
+export function repeatSetBack(setBack: Move, start: number): number {
   return setBack !== undefined && start <= setBack.from ? Math.min(start, setBack.to) : start;
 }
 

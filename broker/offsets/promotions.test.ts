@@ -131,37 +131,43 @@ const seeds = Array.from(
   (_, index) => firstSeed + index,
 );
 
-test.each(seeds)('no consumer skips a message, and repeats end (seed %i)', async (seed) => {
-  const [sites, prng] = [await Sites.start(), new Prng(seed)];
-  const consumers = consumersOf(sites);
-  const catchUp = async (): Promise<void> => {
-    for (const consumer of consumers) {
-      consumer.client = sites.connect();
-      expect(await sites.settle(consumer.catchUp())).toBe(true);
+/** In this run, a consumer is moved back before its first heartbeat, and later restarts. */
+const UNIDENTIFIED = 249_277_015;
+
+test.each([...seeds, UNIDENTIFIED])(
+  'no consumer skips a message, and repeats end (seed %i)',
+  async (seed) => {
+    const [sites, prng] = [await Sites.start(), new Prng(seed)];
+    const consumers = consumersOf(sites);
+    const catchUp = async (): Promise<void> => {
+      for (const consumer of consumers) {
+        consumer.client = sites.connect();
+        expect(await sites.settle(consumer.catchUp())).toBe(true);
+      }
+    };
+    const early = await sites.send(prng.pick([0, 3, 3]));
+    if (early.length > 0) await catchUp();
+    const kept = await sites.send(prng.below(3));
+    for (let left = prng.between(1, 2); left > 0; left--) {
+      kept.push(...(await playDisaster(sites, prng, consumers)));
     }
-  };
-  const early = await sites.send(prng.pick([0, 3, 3]));
-  if (early.length > 0) await catchUp();
-  const kept = await sites.send(prng.below(3));
-  for (let left = prng.between(1, 2); left > 0; left--) {
-    kept.push(...(await playDisaster(sites, prng, consumers)));
-  }
-  kept.push(...(await sites.send(20)));
-  await catchUp();
-  for (const { consumed, membership } of consumers) {
-    const members = consumers.filter((other) => other.membership.group === membership.group);
-    const isShared = membership.messageModel === 'CLUSTERING';
-    const seen = isShared ? members.flatMap((member) => member.consumed) : consumed;
-    const skipped = kept.filter((body) => !seen.includes(body));
-    expect({ membership, skipped }).toEqual({ membership, skipped: [] });
-    expect(consumed.filter((body) => early.includes(body))).toEqual(early);
-  }
-  const counts = consumers.map(({ consumed }) => consumed.length);
-  await sites.pair.simulation.run(200);
-  await prng.pick([() => sites.restart(), () => sites.switchOver()])();
-  await catchUp();
-  expect(consumers.map(({ consumed }) => consumed.length)).toEqual(counts);
-});
+    kept.push(...(await sites.send(20)));
+    await catchUp();
+    for (const { consumed, membership } of consumers) {
+      const members = consumers.filter((other) => other.membership.group === membership.group);
+      const isShared = membership.messageModel === 'CLUSTERING';
+      const seen = isShared ? members.flatMap((member) => member.consumed) : consumed;
+      const skipped = kept.filter((body) => !seen.includes(body));
+      expect({ membership, skipped }).toEqual({ membership, skipped: [] });
+      expect(consumed.filter((body) => early.includes(body))).toEqual(early);
+    }
+    const counts = consumers.map(({ consumed }) => consumed.length);
+    await sites.pair.simulation.run(200);
+    await prng.pick([() => sites.restart(), () => sites.switchOver()])();
+    await catchUp();
+    expect(consumers.map(({ consumed }) => consumed.length)).toEqual(counts);
+  },
+);
 
 test('offsets are checked for the retention time after a promotion, and not after a switchover', async () => {
   const sites = await Sites.start();

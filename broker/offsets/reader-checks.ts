@@ -18,7 +18,7 @@ import type { Consumers } from '../clients/consumers.ts';
 import { ByConnection } from './by-connection.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import { type GroupQueue, keyOf, type Queue, queueKeyOf } from './group-queue.ts';
-import { positionAfter, safeStartOf } from './positions.ts';
+import { positionAfter, repeatSetBack, safeStartOf } from './positions.ts';
 import type { QueueEnds } from './queue-ends.ts';
 import { Readers } from './readers.ts';
 import type { SavedCommits } from './saved-commits.ts';
@@ -147,7 +147,7 @@ export class ReaderChecks {
     const first = (goesOn ? former.uncheckedFrom : undefined) ?? offset;
     const begun = this.#begin(place, { connection, first, offset, progress, isLite });
     this.#readings.set(this.#readers.of(connection), keyOf(place), begun);
-    this.#notePosition(progress, begun);
+    this.#notePosition(progress ?? (begun.setBack && unidentifiedKeyOf(place)), begun);
     return begun.setBack;
   }
 
@@ -216,8 +216,9 @@ export class ReaderChecks {
     if (typeof progress === 'number') {
       return offset <= progress || offset <= ends.atLoss(place) ? offset : progress;
     }
-    const position = offsets.lossTables.positions.entryOf(progress ?? '');
-    return safeStartOf(position, offset, ends.atLoss(place));
+    const { positions } = offsets.lossTables;
+    const start = safeStartOf(positions.entryOf(progress ?? ''), offset, ends.atLoss(place));
+    return repeatSetBack(positions.entryOf(unidentifiedKeyOf(place))?.setBack, start);
   }
 
   #notePosition(progress: Progress, reading: Reading): void {
@@ -227,6 +228,11 @@ export class ReaderChecks {
     const position = positionAfter(former, reading, store.writtenEnd);
     if (position !== undefined) offsets.lossTables.notePosition(progress, position);
   }
+}
+
+/** Records that a reader was moved back before its first heartbeat. That reader may be any member. */
+function unidentifiedKeyOf(place: GroupQueue): string {
+  return `${keyOf(place)}@?`;
 }
 
 function continues({ isAtSlave, last, next }: Reading, offset: number, mayGoBack: boolean) {

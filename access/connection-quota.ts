@@ -42,11 +42,15 @@ export class ConnectionQuota {
     return this.#ofTenants.of(name).size + this.#reserved.of(name).size;
   }
 
-  /** Counts the connection if the quota allows it. Lowering a quota evicts no counted connection. */
+  /**
+   * Returns true and counts the connection if the quotas of the user and its tenant allow it. Lowering
+   * a quota evicts no counted connection.
+   */
   admits(name: string, user: User, connection: CountedConnection): boolean {
     return this.#findFull(name, user, connection) === undefined;
   }
 
+  /** Like `admits`, but returns undefined on success, and a `Failure` if a quota is full. */
   check(name: string, user: User, connection: CountedConnection): Failure | undefined {
     const full = this.#findFull(name, user, connection);
     if (full === undefined) return undefined;

@@ -115,6 +115,7 @@ export class FastCheck {
     return this.#values[CLIENT] ?? this.signerName;
   }
 
+  /** Also true for any user of a tenant, because the tenant's limits may apply. */
   get hasQuota(): boolean {
     const user = this.#client ?? this.#signer;
     return (this.#signer?.quota ?? user?.quota ?? user?.tenant) !== undefined;

@@ -115,6 +115,7 @@ export class Guard {
     return authorizationEnabled && !accessLogOnly && !this.#unauthorized.has(listedAs);
   }
 
+  /** Whether the rules allow all the `needs`. The caller must have authenticated the user. */
   permits(user: StoredUser, needs: readonly Need[], host: string): boolean {
     if (user.userStatus !== 'enable') return false;
     if (user.userType === 'Super' || !this.#settings.authorizationEnabled) return true;
@@ -177,6 +178,7 @@ export function isEverPermitted(user: StoredUser | undefined, need: Need): boole
   return open !== undefined && findRule(rules, open, '')?.isAllowed === true;
 }
 
+/** Returns the rule that allows or denies `need`. If there is no rule, the need is denied. */
 export function findRuleOf(user: KnownUser, need: Need, host: string): Rule | undefined {
   const open = openPartOf(user, need);
   return open && findRule(compiledRulesOf(user), open, host);

@@ -34,7 +34,10 @@ export type AdminErrorCode =
   | 'CanaryUnsupported'
   /** A start position was given, but the group already has different offsets. */
   | 'GroupHasOffsets'
-  /** The message was not found. No topic was given, so only offset ids could be searched. */
+  /**
+   * The message was not found. No topic was given, so the id could only be read as an offset id: the id
+   * that a broker assigns, which holds the broker's address and the message's log offset.
+   */
   | 'OffsetIdNotFound'
   /** The message is a delayed or half message that has not reached its topic yet. */
   | 'MessageNotInTopic'

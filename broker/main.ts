@@ -235,8 +235,9 @@ function createRegistration(parts: BrokerParts): Registration {
     site,
     users: tables.users,
     knownGroups: () => (config.authenticationEnabled ? parts.userSharing.groups.names() : []),
-    // Register the topics only if their routes can lead to the other site's primary. Otherwise leave
-    // them out, because registering many topics would delay a switchover.
+    // If the other site is the primary, `refresh` registers all topics, so that their routes lead
+    // there. Otherwise `askForMaster` registers only the changed fields, because registering many
+    // topics would delay a switchover.
     onFields: ({ primaryAddr }) =>
       primaryAddr === undefined ? registration.askForMaster() : registration.refresh(),
   });
@@ -363,7 +364,8 @@ async function serveGroup(
     address: { host, port },
     server,
     replication,
-    // A relay needs two connections, so relays use at most half. The broker's own clients get the rest.
+    // A relay needs two sockets, so relays use at most half of the open files. The rest is left for the
+    // broker's own clients.
     relaysMax: connectionsMaxOf(disk, 1 / 4),
     noteRefusal,
   });

@@ -94,6 +94,7 @@ export async function describeGroup(
   };
 }
 
+/** A member is connected to several masters, and each of them lists it. */
 function distinctMembers(connections: readonly GroupMembers[]): GroupMember[] {
   const all = connections.flatMap(({ members }) => members);
   return [...new Map(all.map((member) => [member.clientId, member])).values()];

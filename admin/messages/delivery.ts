@@ -1,8 +1,8 @@
 /**
  * The state of a message in one group, derived from what the brokers store. A group's offset also moves
  * past messages that the group failed to consume. Such a message has a copy among the group's retries
- * or dead letters, on any broker if a Java client sent it. So a message counts as consumed only if the
- * offset has passed it and a complete search finds no copy.
+ * or dead letters. A Java client may send that copy to any broker. So a message counts as consumed only
+ * if the offset has passed it and a complete search finds no copy.
  */
 import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
 import { groupAttribute } from '../../protocol/bodies/mod.ts';

@@ -10,6 +10,7 @@ export function originOf(letter: DeadLetterFields): string {
   return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
 }
 
+/** Returns how many times the group failed to consume the message before it became a dead letter. */
 export function failuresOf(letter: DeadLetterFields): number {
   // For POP, `reconsumeTimes` also counts the last delivery, which the proxy turned into a dead letter
   // without passing it to a consumer.

@@ -63,7 +63,8 @@ export function findFailures({ brokers, members, open, queues }: Evidence): Caus
 }
 
 /**
- * Finds a queue or member with most of the lag. With unordered POP, no member owns a queue to blame.
+ * Finds a queue or member with most of the lag. Unordered POP is exempt, because its members share all
+ * queues.
  */
 export function findUnevenLag(evidence: Evidence): Cause[] {
   const { gaps, holdersOf } = evidence;

@@ -63,7 +63,10 @@ export interface MasterSideParts {
 
 export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
-  /** Log offset of the last offset reset. A slave must read past it before its commits are accepted. */
+  /**
+   * The journal offset of the last offset reset. Commits of a slave are accepted only after the slave
+   * has read past it, because they could otherwise undo the reset.
+   */
   #resetAt = 0;
   /** Slaves that have messages which this master has lost. They are awaited even if they are down. */
   readonly #onlyCopies = new Map<number, string>();

@@ -50,6 +50,7 @@ export interface RuntimeFacts {
   /** Counts of unacknowledged POP messages (if known) and of revive notes on the timer wheel. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
+  /** Also has the info about tiered storage and encryption keys, if the group uses them. */
   readonly backups?: Readonly<Record<string, string>> | undefined;
   /** Runtime info for the other brokers of this broker's group, if the group has elections. */
   readonly group?: Readonly<Record<string, string>> | undefined;

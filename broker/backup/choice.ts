@@ -86,7 +86,8 @@ function requireSameLog(backups: readonly Backup[], wish: Wish): void {
 /** Throws if the new broker set has fewer groups than the original, and so would lack messages. */
 function requireWholeSet(others: readonly [string, Backup[]][], base: Backup): void {
   const setOf = (group: string): string => group.replace(/\d+$/, '');
-  // Do not require a group whose backups stopped before `base`: it may have left the cluster.
+  // A group counts as forgotten only if it has a backup newer than the one that `base` continues. A
+  // group whose backups had stopped by then may have been removed from the cluster.
   const forgotten = others
     .filter(([group]) => setOf(group) === setOf(base.group))
     .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)

@@ -10,7 +10,10 @@ import { beginSum, linkOf, listParts, offsetName, type Part, requirePart } from 
 import type { Chosen } from './choice.ts';
 import type { Span } from './coverage.ts';
 
-/** Parts to download in parallel. Each uses several times its size in memory until it is collected. */
+/**
+ * The number of parts to download in parallel. Each part occupies several times its size in memory
+ * until the garbage collector frees its buffers.
+ */
 const PARTS_AT_ONCE = 2;
 
 export interface DownloadParts {

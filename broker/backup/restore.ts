@@ -36,6 +36,7 @@ export async function restore(
   disk.syncFolder(folder.slice(0, folder.lastIndexOf('/')) || '/');
 }
 
+/** All unpacked files are on disk when it resolves. */
 async function unpack(disk: Disk, folder: string, input: Input): Promise<void> {
   let hasStore = false;
   for (;;) {

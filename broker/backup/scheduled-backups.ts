@@ -74,7 +74,7 @@ export class ScheduledBackups {
   failures = 0;
   /** A message about a key that the backups need, but that is missing from the key file. */
   missingKey: string | undefined;
-  /** When a change of the encryption keys made a backup due; `NEVER` if there was no such change. */
+  /** Since when a change of the encryption keys has called for a backup; `NEVER` while none does. */
   #dueForKeysMs = NEVER;
 
   constructor(parts: ScheduleParts) {

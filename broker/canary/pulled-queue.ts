@@ -6,7 +6,8 @@
  * of the two versions' offsets. Losing any other state causes duplicates, but skips no message.
  *
  * A consumer skips the other version's messages, so the offset that it commits cannot be used directly.
- * A commit advances a version only over messages that this broker has given to that consumer.
+ * A commit advances a version only as far as this broker has given that consumer all unconsumed
+ * messages of the version.
  */
 import { CONSUMER_VERSIONS, type ConsumerVersion } from '../../protocol/bodies/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';

@@ -47,6 +47,7 @@ export class VersionFilter {
     return accepts;
   }
 
+  /** Ends an ordered read before the first message that the other version must still consume. */
   limit(read: QueueRead, offset: number): void {
     const end = Math.max(offset, this.#end);
     this.#end = Number.POSITIVE_INFINITY;

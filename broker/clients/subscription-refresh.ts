@@ -89,8 +89,8 @@ export class SubscriptionRefresh {
       if (answer.code !== responseCodes.SUCCESS || connection.closed) return false;
       return this.#take(answer, group, topics, connection);
     } catch (error) {
-      // `refusalFor` only reports the error. The answer can be dropped: the next heartbeat has the
-      // data.
+      // `refusalFor` reports an internal error without a crash. The answer can be dropped, because the
+      // next heartbeat brings the same data.
       if (!(error instanceof NetworkError)) {
         connection.refusalFor('the answer of a consumer', error);
       }

@@ -103,7 +103,10 @@ function createTransactions(base: Base, core: Core): Transactions {
   });
 }
 
-/** Makes the store keep the log files that delayed messages, timed messages and replicas still need. */
+/**
+ * Makes the store keep the log files that delayed messages, timed messages and replicas still need.
+ * Tables that delay answers are not listed here, because they register themselves.
+ */
 export function keepLogFor(
   store: MessageStore,
   { group, logTables }: Core,

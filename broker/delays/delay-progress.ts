@@ -1,6 +1,7 @@
 /**
  * The delivery progress of each delay level: the queue offset of the next message, stored in
- * `delayOffset.json` in RocketMQ's format.
+ * `delayOffset.json` in RocketMQ's format. To deliver a delayed message means to append a copy of it to
+ * its real topic.
  *
  * Invariant: the file holds only *settled* progress, whose delivered copies are on disk and confirmed.
  * So after a crash or an election, some messages are delivered again, but none is lost.

@@ -43,6 +43,7 @@ export class DelayTopic {
     return this.#delaysMs().length;
   }
 
+  /** A level that is no longer configured gets the longest delay. */
   delayMs(level: number): number {
     return (
       this.#delaysMs()[level - 1] ?? this.#delaysMs().reduce((one, other) => Math.max(one, other))

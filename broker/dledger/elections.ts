@@ -26,7 +26,10 @@ const WARN_TICKS = 5 * ELECTION_TICKS;
  * stops avoiding that, so that it can replace a master that cannot send the snapshot.
  */
 const INSTALL_TICKS_MAX = 2 * ELECTION_TICKS;
-/** A new group's first term counts the seconds since 2020, not 1970, because epochs have 31 bits. */
+/**
+ * The first term of a new group is the number of seconds since this time, so that it is above the terms
+ * of a former group. Epochs have 31 bits, so a count from 1970 would overflow in 2038.
+ */
 const TERMS_BEGIN_MS = Date.UTC(2020, 0);
 const STAND_BACK_MS = 300_000;
 const POLL_MS = 2;
@@ -151,7 +154,9 @@ export class DledgerElections implements Elections {
     const vote = this.#file.load(this.#position.lastTerm);
     // The store is new. It may replace a lost one, so assume that records are missing.
     if (vote.isBehind === true) state.noteLack('lost');
-    // Raft needs neither `exit` nor `lone`, because the terms show which records came from the group.
+    // Clear two notes that other replication modes leave: `exit` (where the store left its group to run
+    // without elections) and `lone` (the log's rank before controllers that had lost their data elected
+    // it). Raft needs neither, because the terms show which records came from the group.
     state.note({ exit: undefined, lone: undefined });
     return vote;
   }

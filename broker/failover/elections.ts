@@ -34,7 +34,10 @@ const REGISTER_RETRY_MS = 300;
 const PORT_RETRY_MS = 50;
 const VERSION_CHECK_MS = 1000;
 const PROBE_MS = 500;
-/** How long a hand-over retries, while a new replica may not yet have reported its log as complete. */
+/**
+ * How long `elect` repeats an election that the controllers refuse. A replica that has just joined
+ * tells them within this time that its log is complete, and can then be elected.
+ */
 const REPORT_MS_MAX = 500;
 /** A new master registers with the name servers within this time. */
 const LISTING_MS = 3000;

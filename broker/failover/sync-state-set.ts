@@ -31,6 +31,7 @@ interface Owner {
 export class SyncStateSet implements Quorum {
   /** The members of the set, as the controllers last reported them. */
   electable: readonly number[] = [];
+  /** Increases with each change of the members. */
   epoch = -1;
   /** The wanted rule, and all rules that were proposed since the last change. */
   next: readonly Rule[] = [];
@@ -89,6 +90,7 @@ export class SyncStateSet implements Quorum {
     return this.#replication.config.minInSyncReplicas;
   }
 
+  /** Call it when this broker has been elected. */
   begin(known: GroupState): void {
     this.#masterEpoch = known.masterEpoch;
     this.#wanted = allOf(known.syncStateSet);

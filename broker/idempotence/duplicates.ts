@@ -55,8 +55,8 @@ export class Duplicates {
   }
 
   /**
-   * Returns the stored messages that `sending` duplicates. Returns undefined if it is no duplicate, or
-   * if neither the topic nor the sender asks for idempotence.
+   * If this send repeats an earlier one, returns the messages that the earlier send has stored. Returns
+   * undefined if the send is new, or if neither the topic nor the sender asks for idempotence.
    */
   find(sending: Sending): readonly DecodedRecord[] | undefined {
     const { store } = this.#parts;

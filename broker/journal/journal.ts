@@ -257,7 +257,10 @@ export class MetadataJournal implements LogTable {
     this.#writer.clock = { wallMs };
   }
 
-  /** Removes the queues of a deleted topic. With a journal, waits until the deletion is confirmed. */
+  /**
+   * Removes the queues of a deleted topic. A master with a journal removes them only when the deletion
+   * is confirmed.
+   */
   removeQueues(topic: string): void {
     if (topic === METADATA_JOURNAL_TOPIC) return;
     if (this.#isWriter) {
@@ -279,6 +282,7 @@ export class MetadataJournal implements LogTable {
     return this.#writer.hasNewLocks || this.#writer.locksEnd > 0;
   }
 
+  /** Writes the batched commits at the end of this turn, not at once. */
   readonly flush = (): void => {
     this.#batch?.cancel();
     this.#batch = undefined;

@@ -24,6 +24,7 @@ interface QueueChange {
 
 export class QueueChanges {
   readonly #parts: JournalParts;
+  /** The changes are in the order of the log. */
   readonly #waiting = new Set<QueueChange>();
   readonly #deletions = new Set<QueueChange>();
   readonly #byTopic = new Map<string, Set<QueueChange>>();

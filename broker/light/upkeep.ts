@@ -38,6 +38,7 @@ export class Upkeep {
     this.#job = new SlicedJob(parts.clock);
   }
 
+  /** Call it when this broker has become the master. */
   start(): void {
     this.#startMs = this.#parts.clock.monotonicMs();
     this.#last = undefined;

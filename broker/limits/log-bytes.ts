@@ -162,6 +162,7 @@ export class LogBytes {
     return this.#prefixes !== undefined;
   }
 
+  /** Call it before the first count. */
   load(): void {
     const { config, runtime, store } = this.#parts;
     this.#prefixes = [];

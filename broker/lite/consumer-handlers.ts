@@ -1,6 +1,7 @@
 /**
- * Handles the requests of lite consumers. A request that names no lite topic goes to the ordinary POP
- * handler. As in POP, a request with an expired receipt handle succeeds and changes nothing.
+ * Handles the requests of lite consumers. Ordinary POP consumers send some of the same requests, and
+ * theirs go to the ordinary POP handlers. As in POP, a request with an expired receipt handle succeeds
+ * and changes nothing.
  */
 import { groupAttribute, type OrderInfo } from '../../protocol/bodies/mod.ts';
 import {

@@ -38,6 +38,7 @@ export class LightService {
     });
   }
 
+  /** Call it when this broker has become the master. */
   start(): void {
     this.#isMaster = true;
     this.#upkeep.start();

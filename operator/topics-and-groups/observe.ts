@@ -18,7 +18,10 @@ export type Wanted =
       /** Broker groups outside the spec that still have the entity. A deletion covers them too. */
       readonly left?: (cluster: ClusterView) => readonly GroupPlace[];
       readonly tenant?: string | undefined;
-      /** Why the spec asks for more than the object's namespace is allowed to access. */
+      /**
+       * Returns a reason to refuse the spec if it names a topic or group that the object's namespace is
+       * not allowed to access.
+       */
       readonly whyOutside?: (scope: Scope) => Stall | undefined;
     }
   | { readonly unusable: { readonly reason: StalledReason; readonly message: string } };

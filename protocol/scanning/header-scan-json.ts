@@ -146,7 +146,10 @@ function word(letters: string): number {
   return Buffer.from(letters).readInt32BE(0);
 }
 
-/** Size of the shortest member (a one-letter key). Reading four letters stays within this size. */
+/**
+ * Size of the shortest member with the byte that ends it: `"a":1}`. `memberAt` always reads the five
+ * bytes after the opening quote, as if the name were `code`. Even this member has those five bytes.
+ */
 const SHORT_MEMBER_BYTES = 6;
 /** Size of the shortest member whose name has more than four letters: `"opaque":1}`. */
 const LONG_MEMBER_BYTES = 11;

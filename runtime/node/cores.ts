@@ -14,7 +14,11 @@ const VERSIONS = [
   },
 ];
 
-/** The lowest CPU limit of the process's cgroup and its parents. A container may see only the root. */
+/**
+ * Applies the lowest CPU limit of the process's cgroup and its parents. In a container, the folders on
+ * the cgroup's path may not exist, and the container's own limit is then directly in `root`. So the
+ * search begins at `root` and ignores missing files.
+ */
 export function countCores(read = readIfPresent, unlimited = availableParallelism()): number {
   const own = read('/proc/self/cgroup');
   let cores = unlimited;

@@ -30,10 +30,14 @@ export interface ApplyOptions {
 export interface StatusTarget extends Key {
   /**
    * If the object has another version, the write fails with status 409, e.g. on a retry after a lost
-   * answer. A UID cannot be used instead: the API server ignores it here for custom resources.
+   * answer. A UID cannot serve as this precondition, because the API server ignores the UID when it
+   * applies the status of a custom resource.
    */
   readonly resourceVersion?: string;
-  /** The object's UID. Newer versions of this object are accepted too, if this client wrote them. */
+  /**
+   * The object's UID, which is not sent to the server. If this client's last patch changed the object
+   * with this UID, the version from that patch replaces `resourceVersion`.
+   */
   readonly uid?: string;
 }
 

@@ -39,7 +39,8 @@ export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string
 
 /**
  * Like `lastCopies`, but for `KeptData` that would be deleted with its pod. A pod that does not answer
- * may be stopped, because nobody can read its data, and only a new pod may repair it.
+ * is left out, so the operator is free to stop that pod. Nobody can read its data anyway, and replacing
+ * the pod may be the only way to repair the unit.
  */
 export function keptWithPods({ units, storage, keptData }: Keeping): ReadonlyMap<string, string> {
   return new Map(

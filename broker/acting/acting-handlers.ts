@@ -6,6 +6,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
 import type { ConfiguredRoles } from '../replication/configured-roles.ts';
 import type { Replication } from '../replication/replication.ts';
+import { requireOwnGroup } from '../replication/replication-handlers.ts';
 import type { MasterSide } from './master-side.ts';
 import type { SlaveSide } from './slave-side.ts';
 
@@ -18,8 +19,6 @@ export interface ActingHandlerParts {
   readonly master: MasterSide;
   readonly slave: SlaveSide;
 }
-
-import { requireOwnGroup } from '../replication/replication-handlers.ts';
 
 type Names = 'EXCHANGE_BROKER_HA_INFO' | 'TAKE_SLAVE_PROGRESS';
 

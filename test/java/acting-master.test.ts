@@ -1,5 +1,5 @@
 /** Two containers with crossed masters and slaves, Java clients, and one container killed. */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { byForm } from '../form.ts';
@@ -134,7 +134,8 @@ test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long:
     using toOther = await Wire.connect(other.address);
     using toMaster = await Wire.connect(first.address);
     for (const wire of [toOther, toMaster]) await pending.createTopic(wire, TOPIC);
-    await pending.send(toMaster, TOPIC);
+    // Our master with an empty store looks for a slave first.
+    await expect.poll(() => pending.send(toMaster, TOPIC).then(() => true), PATIENT).toBe(true);
     await using second = await starts[slave](
       place(2, { ...acting, brokerRole: 'SLAVE', brokerId: 1 }),
     );
@@ -142,6 +143,9 @@ test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long:
     const countAt = (wire: Wire) =>
       expect.poll(async () => (await pending.pull(wire, TOPIC)).length, PATIENT);
     await countAt(toSlave).toBe(1);
+    // A Java master that starts without this file ignores the slave's offsets as older than its own.
+    const offsetsFile = `${scratch.path}/1/store/config/consumerOffset.json`;
+    if (master === 'java') await expect.poll(() => existsSync(offsetsFile), PATIENT).toBe(true);
     await pending.send(toMaster, TOPIC, { DELAY: 3 });
     await pending.send(toMaster, TOPIC, { TIMER_DELAY_SEC: 10 });
     await pending.send(toMaster, TOPIC);

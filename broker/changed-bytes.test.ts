@@ -120,6 +120,8 @@ const seeds = Array.from({ length }, (_, index) => firstSeed + index);
 const cases = Object.entries(groups).flatMap(([mode, create]) =>
   seeds.map((seed) => ({ mode, seed, create })),
 );
+// With this seed, the record that begins a term is unreadable, so its term is unknown.
+cases.push({ mode: 'DLedger', seed: 249_277_137, create: groups.DLedger });
 
 test.each(cases)('with $mode, all is delivered and repaired: $seed', async ({ create, seed }) => {
   const group = await create(seed);

@@ -187,6 +187,7 @@ export {
   queueIndexOf,
 } from './rebalance/queue-allocation.ts';
 export * from './requests/mod.ts';
+export { ANY_EPOCH } from './requests/operations.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
 export { type PartCheck, ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';

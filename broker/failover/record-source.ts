@@ -2,7 +2,7 @@
  * Fetches records from the other brokers of the group, to repair a damaged log. If no broker of the
  * group has the record, a standby asks the primary site.
  */
-import { brokerRequests } from '../../protocol/mod.ts';
+import { ANY_EPOCH, brokerRequests } from '../../protocol/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import type { RecordSource, WantedRecord } from '../../store/mod.ts';
 import { requireExpected } from '../replication/members.ts';
@@ -54,33 +54,42 @@ async function askAll(replication: Replication, wanted: WantedRecord) {
   return Promise.race([copy, Promise.all(answers).then(() => misses)]);
 }
 
+/**
+ * A former master may have another record at the same offset. The copy is right if it has the same
+ * epoch. But either broker may have lost its epochs, and in a DLedger log the damage may hide the term.
+ * Then the content must show that the copy is right.
+ */
 async function askOne(replication: Replication, address: string, wanted: WantedRecord) {
+  const { client, epochAt } = replication;
   const copy = await askForRecord(replication, address, wanted.offset);
-  if (replication.epochAt(wanted.offset) !== undefined) {
-    return wanted.isValid(copy) ? copy : askWithoutEpoch(replication, address, wanted);
+  if (wanted.isValid(copy)) {
+    if (epochAt(wanted.offset) !== undefined || wanted.resembles(copy)) return copy;
+    return (await hasAny(replication, address, wanted.findWitnesses(copy))) ? copy : undefined;
   }
-  if (!wanted.isValid(copy)) return undefined;
-  // Without an epoch, check the copy's content: a former master may have another record at this offset.
-  if (wanted.resembles(copy)) return copy;
-  for (const { bytes, offset } of wanted.findWitnesses(copy)) {
-    const theirs = await askForRecord(replication, address, offset);
-    if (bytes.equals(theirs.subarray(0, bytes.length))) return copy;
-  }
-  return undefined;
+  const anyEpoch = { client, epochAt: () => ({ epoch: ANY_EPOCH, start: -1 }) };
+  const other = await askForRecord(anyEpoch, address, wanted.offset);
+  if (!wanted.isValid(other)) return undefined;
+  // The epochs may really differ, so a shared record before the damage proves nothing.
+  const later = wanted.findWitnesses(other).filter(({ offset }) => offset > wanted.offset);
+  return wanted.resembles(other) || (await hasAny(anyEpoch, address, later)) ? other : undefined;
 }
 
-/** Asks a broker that may have lost its epochs. Then only the content shows that the copy is right. */
-async function askWithoutEpoch({ client }: Replication, address: string, wanted: WantedRecord) {
-  const copy = await askForRecord({ client, epochAt: () => undefined }, address, wanted.offset);
-  return wanted.isValid(copy) && wanted.resembles(copy) ? copy : undefined;
+type Asker = Pick<Replication, 'client' | 'epochAt'>;
+
+async function hasAny(
+  asker: Asker,
+  address: string,
+  records: ReturnType<WantedRecord['findWitnesses']>,
+): Promise<boolean> {
+  for (const { bytes, offset } of records) {
+    const theirs = await askForRecord(asker, address, offset);
+    if (bytes.equals(theirs.subarray(0, bytes.length))) return true;
+  }
+  return false;
 }
 
 /** Fetches a record. The result is empty unless the other broker has the same epoch at `offset`. */
-export async function askForRecord(
-  { client, epochAt }: Pick<Replication, 'client' | 'epochAt'>,
-  from: string,
-  offset: number,
-) {
+export async function askForRecord({ client, epochAt }: Asker, from: string, offset: number) {
   const { epoch = -1, start: epochStart = -1 } = epochAt(offset) ?? {};
   const header = { offset, epoch, epochStart };
   return (await client.request(from, brokerRequests.COPY_LOG_RECORD, { header })).body;

@@ -7,6 +7,7 @@ import {
   haRuntimeInfo,
 } from '../../protocol/bodies/mod.ts';
 import {
+  ANY_EPOCH,
   type brokerRequests,
   type Command,
   Failure,
@@ -79,7 +80,7 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
 
     COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {
       const own = replication.epochAt(offset) ?? { epoch: -1, start: -1 };
-      const isSame = own.epoch === epoch && own.start === epochStart;
+      const isSame = epoch === ANY_EPOCH || (own.epoch === epoch && own.start === epochStart);
       return { body: (isSame ? store.rawLog.copyForRepair(offset) : undefined) ?? Buffer.alloc(0) };
     },
   };

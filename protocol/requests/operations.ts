@@ -25,6 +25,9 @@ const haAddresses = header({
 
 const bare = { servedBy, request: nothing, response: nothing } as const;
 
+/** In `COPY_LOG_RECORD`: the asking broker checks the record's content instead of its epoch. */
+export const ANY_EPOCH = -2;
+
 export const operationRequests = {
   UPDATE_BROKER_CONFIG: {
     ...bare,
@@ -301,7 +304,7 @@ export const operationRequests = {
   /** Only in Gantry. */
   COPY_LOG_RECORD: {
     code: 52_005,
-    doc: 'A record of a given epoch, for a broker whose log is damaged; an empty body if there is none.',
+    doc: 'A record of a given epoch (-2 for any), for a broker whose log is damaged; an empty body if there is none.',
     servedBy,
     onlyFrom: 'broker',
     isRoutine: true,

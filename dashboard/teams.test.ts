@@ -95,17 +95,20 @@ async function tryAll(teams: Teams, trial: Trial) {
   const lines = vi.spyOn(cluster.simulation.history, 'add');
   const parts = { jobs: new Jobs(cluster.plain), audit: new Audit(cluster.plain, '') };
   const routes = allRoutes(() => parts).filter(({ path }) => paths.test(path));
-  // What the other routes need is deleted late, and then made again.
+  // What the other routes need is deleted late, and then made again. Canaries come first, because
+  // other routes bind the groups to lite topics.
   const rank = ({ path }: Route) =>
-    [
-      'delete-rule',
-      'delete-user',
-      'delete-group',
-      'delete-topic',
-      'create',
-      'hand-over',
-      'force',
-    ].findIndex((word) => path.includes(word));
+    path.endsWith('-canary')
+      ? -2
+      : [
+          'delete-rule',
+          'delete-user',
+          'delete-group',
+          'delete-topic',
+          'create',
+          'hand-over',
+          'force',
+        ].findIndex((word) => path.includes(word));
   const [told, shown, done] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const before = await teams.readOthers();
   for (const route of routes.toSorted((left, right) => rank(left) - rank(right))) {

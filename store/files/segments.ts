@@ -350,11 +350,14 @@ export class Segments {
     return files.disk.list(this.folder).flatMap(({ kind, name }) => (kind === 'file' ? name : []));
   }
 
-  /** Creates the folder. Parent folders may be new as well, so their names need a sync too. */
+  /**
+   * Creates the folder, and marks its parents for a sync. That includes existing parents in the store,
+   * because an interrupted background write may have created them without a sync.
+   */
   #makeFolder(): void {
-    const { files, unsyncedFolders } = this.#deps;
+    const { files, root, unsyncedFolders } = this.#deps;
     let folder = this.folder;
-    while (!files.disk.exists(folder)) {
+    while (folder.startsWith(`${root}/`) || !files.disk.exists(folder)) {
       folder = folder.slice(0, folder.lastIndexOf('/'));
       unsyncedFolders.add(folder);
     }

@@ -71,7 +71,15 @@ test('queues and index have exactly the messages of the log, after cuts and cras
       ).toEqual([]);
     },
   );
-  await fc.assert(property, { numRuns: byForm({ quick: 8, gate: 60, long: 1500 }) });
+  // The cut interrupts the background write that has just created the folders of the queues.
+  const interrupted = [
+    { end: 'stop' },
+    { send: 93, topic: 'a' },
+    { passMs: 80 },
+    { cut: 0 },
+  ] as const;
+  const numRuns = byForm({ quick: 8, gate: 60, long: 1500 });
+  await fc.assert(property, { numRuns, examples: [[[...interrupted], 1_879_048_062]] });
 });
 
 test('a topic that is removed during its writes leaves no folder', async () => {

@@ -158,6 +158,8 @@ test('a group that both sites have added without their link ends at the promoted
   OperatedSites.paired(allReconcilers, {}, async (sites) => {
     const { east, west } = sites;
     await east.send();
+    // West must have copied that message, or it would count as lost too.
+    await sites.pass(1);
     const mend = sites.cutLink();
     for (const site of [east, west]) site.scale({ groups: 2 });
     await sites.promote(west);

@@ -107,12 +107,17 @@ test('a start after a crash cuts nothing that another broker can repair', async 
 test('an unconfirmed end is cut at damage of which nobody has a copy', async () => {
   const property = fc.asyncProperty(anyPlace, fc.boolean(), async (place, isUnreadable) => {
     const driven = await Damaged.filled({}, 'b', 1);
+    const { writtenEnd } = driven.store;
     driven.kill();
     driven.hasOthers = false;
     const offset = driven.damage({ ...place, record: Math.max(1, place.record) }, isUnreadable);
     const store = await driven.open({ confirmBy: () => 0, startsAsReplica: true });
     await driven.pass(200);
-    expect(store.facts()).toMatchObject({ lacksLastFiles: true, maxOffset: offset });
+    // A blank record always ends its file, so a wrong size in its first four bytes hides nothing.
+    const isBlank = driven.copies.get(offset)?.length === BLANK_BYTES;
+    const isCut = isUnreadable || !isBlank || place.byte % BLANK_BYTES >= 4;
+    const maxOffset = isCut ? offset : writtenEnd;
+    expect(store.facts()).toMatchObject({ lacksLastFiles: isCut, maxOffset });
     expect(store.damagedTail.isOpen).toBe(false);
   });
   await fc.assert(property, { numRuns });

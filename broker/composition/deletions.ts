@@ -17,7 +17,8 @@ export function forgetTopic(parts: BrokerParts, topic: Topic): void {
     parts.light.forgetTopic(name);
     parts.journal.removeQueues(name);
     // No need to wait. If POP fails to record this change, it finds the topic missing at its next load.
-    void parts.delivery.pop.restart((queue) => queue.topic === name);
+    const restarted = parts.delivery.pop.restart((queue) => queue.topic === name);
+    parts.runtime.internalErrors.watch('end the pops of a deleted topic', restarted);
     for (const group of readers) removePopRetries(parts, group, name);
   });
 }

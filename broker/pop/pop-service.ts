@@ -245,7 +245,10 @@ export class PopService implements LogTable {
     });
     for (const topic of new Set(affected.map((queue) => queue.topic))) this.polls.wake(topic);
     if (affected.length === 0) return Promise.resolve(true);
-    return this.#answers.whenSafe(true).catch(() => false);
+    return this.#answers.whenSafe(true).catch((error: unknown) => {
+      if (error instanceof Failure) return false;
+      throw error;
+    });
   }
 
   #load(): void {

@@ -65,8 +65,9 @@ test.each(SEEDS)(
         await sleep(runtime.clock, 30);
       }
     };
-    const consume = async (client: GrpcClient) => {
-      for (;;) {
+    const consume = async (first: GrpcClient) => {
+      // The fault `reset` can also hit the connection to the proxy.
+      for (let client = first; ; client = client.isGone ? await connect('consumer') : client) {
         await sleep(runtime.clock, 100);
         const committed = await client.call('GetOffset', own);
         if (!['OK', 'OFFSET_NOT_FOUND'].includes(codeOf(committed))) continue;

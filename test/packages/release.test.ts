@@ -102,7 +102,7 @@ describe.each([
 
   test('loads both add-ons', async () => {
     const program = `
-      const load = module.createRequire('/app/');
+      const load = require('node:module').createRequire('/app/');
       const getuid = load('koffi').load('libc.so.6').func('int getuid()');
       console.log(process.arch, getuid(), load('@node-rs/crc32').crc32('123456789').toString(16));`;
     expect(await run([...node, '--eval', program], { env })).toBe(`${cpu} 10001 cbf43926\n`);

@@ -1,7 +1,7 @@
 /** The files of compacted queues under crashes, damage, cuts of the log and a full disk. */
 import { expect, test, vi } from 'vitest';
 import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
-import { assert, readBytes, sleep } from '../../runtime/mod.ts';
+import { assert, readBytes, replaceFile, sleep } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { byForm, firstSeed } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
@@ -186,6 +186,16 @@ test.each(['stop', 'kill'])('no key is lost by a changed unit or state after a %
     expect(next.driven.store.topic('orders').queue(0).nextOffset, what).toBe(60);
     expect(next.incompleteQueues, what).toBe(0);
   }
+});
+
+test('no key is lost if an offset in the state is no number', async () => {
+  const keys = await withExpiredKeys(firstSeed);
+  await keys.driven.close();
+  const nested = `${'['.repeat(30_000)}${']'.repeat(30_000)}`;
+  replaceFile(keys.driven.host.boot().disk, `${FOLDER}/${STATE}`, `{"cleanEnd":${nested},"crc":1}`);
+  keys.driven.host.kill();
+  await keys.open();
+  expect(await keys.read(1)).toEqual(keys.newest);
 });
 
 test.each(['kill', 'close'] as const)(

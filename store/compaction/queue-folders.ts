@@ -85,7 +85,10 @@ export class QueueFolders {
     try {
       const text = readText(this.#parts.files.disk, `${this.#own}/state.json`);
       const { crc, ...state } = { ...NEW_STATE, ...(JSON.parse(text) as { crc?: number }) };
-      if (crc === undefined || crc === crcOf(state)) return state;
+      const hasOffsets = [state.copiedEnd, state.cleanEnd, state.reliedEnd].every(
+        Number.isSafeInteger,
+      );
+      if (hasOffsets && (crc === undefined || crc === crcOf(state))) return state;
       // Keep the flags. An earlier version may have changed them without updating the checksum.
       return { lacksKeys: state.lacksKeys, isDamaged: state.isDamaged };
     } catch (error) {

@@ -24,5 +24,6 @@ test('they find a kind that is missing', async () => {
   rmSync(join(scratch.path, 'manifests/topics.yaml'));
   expect(await complaints(scratch.path)).toEqual([
     expect.stringMatching(/owned CRD .*Topic.* not found/),
+    expect.stringMatching(/owned CRD .*Topic.* not found/),
   ]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { ownVersion } from '../../command/mod.ts';
-import { kinds } from '../../manifest/mod.ts';
+import { API_VERSIONS, kinds } from '../../manifest/mod.ts';
 import { operatorSchema } from '../../operator/options.ts';
 import { generated } from '../generate.ts';
 
@@ -30,9 +30,10 @@ const files = await generated();
 const file = files.find(({ path }) => path.endsWith('clusterserviceversion.yaml'));
 const { metadata, spec } = parse(file?.text ?? '') as ServiceVersion;
 
-test('every kind has an example that it takes', () => {
+test('every kind has a valid example in each version', () => {
   const examples = JSON.parse(metadata.annotations['alm-examples'] ?? '') as { kind: 'Topic' }[];
-  expect(examples.map(({ kind }) => kind).toSorted()).toEqual(Object.keys(kinds).toSorted());
+  const inEachVersion = API_VERSIONS.flatMap(() => Object.keys(kinds));
+  expect(examples.map(({ kind }) => kind).toSorted()).toEqual(inEachVersion.toSorted());
   const problems = examples.flatMap((example) => {
     const answer = kinds[example.kind].read(example);
     return 'problems' in answer ? answer.problems : [];

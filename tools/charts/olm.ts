@@ -6,7 +6,7 @@
 import { parseAllDocuments } from 'yaml';
 import { EARLIER_VERSIONS } from '../../command/mod.ts';
 import { formatYaml } from '../../config/yaml/mod.ts';
-import { API_VERSION, API_VERSIONS, definitions, type KindName } from '../../manifest/mod.ts';
+import { API_VERSIONS, definitions, type KindName } from '../../manifest/mod.ts';
 import type { Source } from '../architecture.ts';
 import type { RoleRules } from './rules.ts';
 
@@ -79,7 +79,7 @@ function serviceVersion({ rules, operator, version }: BundleParts): object {
         'operatorframework.io/arch.arm64': 'supported',
       },
       annotations: {
-        'alm-examples': JSON.stringify(Object.entries(examples).map(example), null, 2),
+        'alm-examples': JSON.stringify(API_VERSIONS.toReversed().flatMap(examplesOf), null, 2),
         capabilities: 'Seamless Upgrades',
         categories: 'Streaming & Messaging',
         containerImage: image,
@@ -150,8 +150,10 @@ const examples: Readonly<Record<KindName, object>> = {
   },
 };
 
-function example([kind, spec]: [string, object]): object {
-  return { apiVersion: API_VERSION, kind, metadata: { name: 'example' }, spec };
+/** OLM wants an example for each version of each kind. */
+function examplesOf(apiVersion: string): object[] {
+  const metadata = { name: 'example' };
+  return Object.entries(examples).map(([kind, spec]) => ({ apiVersion, kind, metadata, spec }));
 }
 
 interface Container {

@@ -138,6 +138,136 @@ metadata:
               }
             ]
           }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "RocketMQCluster",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "nameServer": {
+              "replicas": 2
+            },
+            "brokerSets": [
+              {
+                "name": "main",
+                "groups": 2
+              }
+            ]
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "NameServer",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "replicas": 2
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "Controller",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "replicas": 3
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "BrokerSet",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "nameServers": {
+              "ref": {
+                "name": "example"
+              }
+            },
+            "groups": 2
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "Proxy",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "nameServers": {
+              "ref": {
+                "name": "example"
+              }
+            }
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "Topic",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "clusterRef": {
+              "name": "example"
+            },
+            "queues": {
+              "read": 8,
+              "write": 8
+            }
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "ConsumerGroup",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "clusterRef": {
+              "name": "example"
+            }
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "Tenant",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "clusterRef": {
+              "name": "example"
+            },
+            "namespaces": [
+              "team"
+            ]
+          }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "User",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "clusterRef": {
+              "name": "example"
+            },
+            "policies": [
+              {
+                "resource": "Topic:example",
+                "actions": [
+                  "Pub"
+                ]
+              }
+            ]
+          }
         }
       ]
     capabilities: Seamless Upgrades

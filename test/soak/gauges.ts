@@ -46,17 +46,24 @@ export function processGauges(name: string, pid: number): Gauge[] {
 }
 
 /** Unlike `readdirSync`, a glob does not fail if the server removes a folder meanwhile. */
-export function listFiles(folder: string): string[] {
+function listFiles(folder: string): string[] {
   return globSync('**/*', { cwd: folder }).toSorted();
+}
+
+function usedBytes(folder: string, path: string): number {
+  return 512 * (lstatSync(join(folder, path), { throwIfNoEntry: false })?.blocks ?? 0);
+}
+
+/** One line for each file: its bytes on disk, and its path. */
+export function describeFiles(folder: string): string[] {
+  return listFiles(folder).map((path) => `${usedBytes(folder, path)} ${path}`);
 }
 
 /** A leak on the disk makes the log shorter, so the files beside the log have a gauge of their own. */
 export function diskGauges(name: string, folder: string): Gauge[] {
   const list = (): string[] => listFiles(folder);
-  const bytesOf = (path: string): number =>
-    512 * (lstatSync(join(folder, path), { throwIfNoEntry: false })?.blocks ?? 0);
   const mebibytes = (paths: readonly string[]): number =>
-    paths.reduce((sum, path) => sum + bytesOf(path), 0) / MIB;
+    paths.reduce((sum, path) => sum + usedBytes(folder, path), 0) / MIB;
   const besideLog = (): string[] => list().filter((path) => !path.includes('commitlog/'));
   return [
     gauge(`${name}: files on disk`, tolerances.count, () => list().length),

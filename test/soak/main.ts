@@ -16,11 +16,11 @@ import { Running } from '../processes/running.ts';
 import { type Columns, markdownTable, reportTo, runName } from '../report.ts';
 import { faults } from './faults.ts';
 import {
+  describeFiles,
   diskGauges,
   type Gauge,
   gauge,
   isFlat,
-  listFiles,
   processGauges,
   quartersOf,
   tolerances,
@@ -157,7 +157,7 @@ function judgeGauges(): void {
   if (!isJudged) say(`A run of less than ${FLAT_FROM_MINUTES} minutes need not be flat.`);
   for (const it of isJudged ? gauges : []) if (!isFlat(it)) fail(`Not flat: ${it.name}`);
   for (const { name, folder } of servers.lasting) {
-    writeFileSync(join(out, `${name}.files`), listFiles(folder).join('\n'));
+    writeFileSync(join(out, `${name}.files`), describeFiles(folder).join('\n'));
   }
 }
 

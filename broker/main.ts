@@ -95,8 +95,7 @@ export async function startBroker(
   options: BrokerOptions = {},
 ): Promise<Broker> {
   const { configFile, given, labels, openBucket = s3Of(machine), ...ports } = options;
-  const restored =
-    asked.restoreEndpoint === '' ? undefined : await restoreAtStart(machine, asked, openBucket);
+  const restored = await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   preferElections(machine.log, config);
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
@@ -141,8 +140,7 @@ export async function startBroker(
   schedule();
   const stopServices = startServices(servicesOf(parts, { server, groupPort, registration }));
   const { address } = server;
-  const { brokerName: broker, storePathRootDir: store } = config;
-  runtime.log.info('Broker started', { address: formatAddress(address), broker, store, checksums });
+  logStart(parts, formatAddress(address), checksums);
   let closing: Promise<void> | undefined;
   const stop = (): Promise<void> =>
     (closing ??= stopServices()
@@ -161,6 +159,11 @@ export async function startBroker(
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function logStart({ config, runtime }: BrokerParts, address: string, checksums: string): void {
+  const { brokerName: broker, storePathRootDir: store } = config;
+  runtime.log.info('Broker started', { address, broker, store, checksums });
 }
 
 function s3Of(machine: Runtime): OpenBucket {

@@ -40,7 +40,8 @@ export async function restoreAtStart(
   config: BrokerConfig,
   open: OpenBucket,
 ): Promise<Restored | undefined> {
-  return isEmpty(runtime, config) ? await restoreFromBucket(runtime, config, open) : undefined;
+  const isWanted = config.restoreEndpoint !== '' && isEmpty(runtime, config);
+  return isWanted ? await restoreFromBucket(runtime, config, open) : undefined;
 }
 
 /** On failure, no store is left on disk. */

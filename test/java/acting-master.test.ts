@@ -145,7 +145,7 @@ test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long:
     await countAt(toSlave).toBe(1);
     // A Java master that starts without this file ignores the slave's offsets as older than its own.
     const offsetsFile = `${scratch.path}/1/store/config/consumerOffset.json`;
-    if (master === 'java') await expect.poll(() => existsSync(offsetsFile), PATIENT).toBe(true);
+    await expect.poll(() => master !== 'java' || existsSync(offsetsFile), PATIENT).toBe(true);
     await pending.send(toMaster, TOPIC, { DELAY: 3 });
     await pending.send(toMaster, TOPIC, { TIMER_DELAY_SEC: 10 });
     await pending.send(toMaster, TOPIC);

@@ -65,6 +65,11 @@ test('one seed, one history', async () => {
 });
 
 test('the checker can tell: a disk that does not sync loses messages', async () => {
-  const { complaints } = await judge([1, 2, 3], { ...durable, syncsNothing: true });
+  const complaints: string[] = [];
+  for (const seed of [1, 2, 3, 4, 5]) {
+    // On such a disk the store may also refuse to start, which says nothing about the checker.
+    const judged = await judge([seed], { ...durable, syncsNothing: true }).catch(() => undefined);
+    complaints.push(...(judged?.complaints ?? []));
+  }
   expect(complaints).not.toEqual([]);
 });

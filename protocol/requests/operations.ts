@@ -304,7 +304,7 @@ export const operationRequests = {
   /** Only in Gantry. */
   COPY_LOG_RECORD: {
     code: 52_005,
-    doc: 'A record of a given epoch (-2 for any), for a broker whose log is damaged; an empty body if there is none.',
+    doc: 'A record of an epoch (-2 for any), for a broker with a damaged log; an empty body if there is none.',
     servedBy,
     onlyFrom: 'broker',
     isRoutine: true,

@@ -98,7 +98,8 @@ const leftOut = byForm({
     'test/kubernetes/with-api-server/brokerset-{pending,under-load}.test.ts',
     'test/kubernetes/with-api-server/cluster-{alerts,changes,monitoring,renewal,turns}.test.ts',
     'test/kubernetes/with-api-server/operator-{neighbours,outage,unlucky}.test.ts',
-    'test/kubernetes/with-nodes/!(backup|charts|outside|replicated-group|upgrade).test.ts',
+    // `.ci/run` runs `upgrade` alone, in the quick form.
+    'test/kubernetes/with-nodes/!(backup|charts|outside|replicated-group).test.ts',
   ],
   long: [],
 });

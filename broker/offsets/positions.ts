@@ -16,7 +16,10 @@ export function safeStartOf(
   return repeatSetBack(position?.setBack, start);
 }
 
-/** A Java client never lowers the offset in its local file, so that offset may predate the loss. */
+/**
+ * Moves `start` back again if the earlier `setBack` covers it. A Java client never lowers the offset in
+ * its local file, so after a restart it may ask for an offset of the lost log again.
+ */
 export function repeatSetBack(setBack: Move, start: number): number {
   return setBack !== undefined && start <= setBack.from ? Math.min(start, setBack.to) : start;
 }

@@ -230,7 +230,7 @@ export class ReaderChecks {
   }
 }
 
-/** Records that a reader was moved back before its first heartbeat. That reader may be any member. */
+/** The position key for a reader that was moved back before its heartbeat told which member it is. */
 function unidentifiedKeyOf(place: GroupQueue): string {
   return `${keyOf(place)}@?`;
 }

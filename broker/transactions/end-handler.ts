@@ -103,8 +103,9 @@ export function endTransaction(
 }
 
 /**
- * After a lost end of the log, a new half message can have the offsets of a lost one. RocketMQ ignores
- * the ids, so a program may send any text there. Such text counts only shortly after a loss.
+ * After the end of the log was lost, a new half message can have the offsets of a lost one. So an id
+ * from a client library must always match. Any other id is compared only shortly after a loss, because
+ * RocketMQ ignores the id, and existing programs may send any text.
  */
 function requireSame({ lostOffsets }: EndParts, header: Header, half: DecodedRecord): void {
   const { msgId = '', transactionId } = header;

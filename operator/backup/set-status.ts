@@ -103,7 +103,10 @@ const NOTHING_RESTORED: StatedCondition<'Restored'> = {
   message: 'none of the present groups began with a backup',
 };
 
-/** Only the processes that restored know what else is in the backups. Later, the last result stays. */
+/**
+ * Only a broker process that has restored a group knows which other groups the backups have. After all
+ * such processes have ended, the previous condition is kept.
+ */
 function leftOutOf(set: ObservedSet): StatedCondition<'Restored'>[] {
   const partial = { type: 'Restored', status: 'True', reason: 'Partial' } as const;
   const known = set.groups

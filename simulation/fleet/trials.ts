@@ -53,7 +53,7 @@ export class Trials {
       // After a power cut, the peers notice nothing, and so free nothing.
       for (const server of servers) server.end('crash');
       let after = await measure();
-      // A busy server has events waiting for longer.
+      // The events of a busy server are further in the future, so its memory is freed later.
       if (!servers.every(({ isFreed }) => isFreed)) after = await measure(REST_MS);
       const freed = servers.every(({ isFreed }) => isFreed) ? before - after : Number.NaN;
       this.#report(`MiB of objects and buffers: ${kind}`, freed / servers.length / MIB);

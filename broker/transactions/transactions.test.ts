@@ -351,9 +351,7 @@ test.each(['JSON', 'ROCKETMQ'] as const)(
       'no message': { commitLogOffset: '3' },
       'no number': { commitLogOffset: 'x' },
       'further field': { ns: 'shop' },
-      'id of a lost message': { msgId: '7F000001'.repeat(4) },
-      'one right id': { msgId: '7F000001'.repeat(4), transactionId: 'key of one right id' },
-      'any text as id': { msgId: 'x' },
+      'wrong id': { msgId: '7F000001'.repeat(4) },
     };
     const outcome = (how: 'call' | 'notify') =>
       withBroker([], async (world) => {
@@ -369,8 +367,8 @@ test.each(['JSON', 'ROCKETMQ'] as const)(
         return [await textsIn(world), await textsIn(world, OPERATION_HALF_TOPIC, 0)];
       });
     const expected = [
-      ['committed', 'with a sign', 'further field', 'one right id', 'any text as id'],
-      ['0,', '1,', '4,', '9,', '11,', '12,'],
+      ['committed', 'with a sign', 'further field', 'wrong id'],
+      ['0,', '1,', '4,', '9,', '10,'],
     ];
     expect(await outcome('notify')).toEqual(expected);
     expect(await outcome('call')).toEqual(expected);

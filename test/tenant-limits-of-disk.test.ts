@@ -10,10 +10,12 @@ import { REFUSAL, WAYS, World } from './teams/small-disks.ts';
 import { Application } from './teams/team.ts';
 
 const NAMES = Object.keys(WAYS);
-const SEEDS = Array.from(
-  { length: byForm({ quick: 1, gate: 1, long: 32 }) },
-  (_, n) => firstSeed + n,
-);
+/** With this seed, a burst of keys still waits for the index when the next sends arrive. */
+const SEED_OF_WAITING_KEYS = 249_276_980;
+const SEEDS = [
+  SEED_OF_WAITING_KEYS,
+  ...Array.from({ length: byForm({ quick: 1, gate: 1, long: 32 }) }, (_, n) => firstSeed + n),
+];
 
 test.each(SEEDS)('a greedy tenant takes nothing from a quiet one: seed %i', (seed) =>
   World.run([], async (world) => {

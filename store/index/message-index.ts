@@ -9,7 +9,7 @@ import { assert, DiskError, type FileRange, type Log } from '../../runtime/mod.t
 import { requireDiskError } from '../files/store-error.ts';
 import type { IndexFile, IndexQuery } from './index-file.ts';
 import { IndexFolder, type IndexFolderDeps } from './index-folder.ts';
-import { HEADER_BYTES, type IndexSize } from './index-layout.ts';
+import { ENTRY_BYTES, HEADER_BYTES, type IndexSize } from './index-layout.ts';
 import { SLOT_BYTES } from './index-slots.ts';
 import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 
@@ -80,6 +80,11 @@ export class MessageIndex {
 
   get isEmpty(): boolean {
     return this.#files.length === 0;
+  }
+
+  /** The disk space that the keys waiting in memory will take. */
+  get waitingBytes(): number {
+    return this.#buffered.count * ENTRY_BYTES;
   }
 
   get fileCount(): number {

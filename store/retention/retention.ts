@@ -169,7 +169,7 @@ export class Retention {
    * needed. Throws `DiskError`.
    */
   measureRoom(): { entries: DiskSpace; log: DiskSpace; logEnd: number } {
-    const { compaction, guard, log } = this.#parts;
+    const { compaction, guard, index, log } = this.#parts;
     const room = guard.measureRoom();
     const isCleaningLate = guard.measure().fullest.usedRatio > guard.nearlyFullRatio;
     const expiredBytes = isCleaningLate ? 0 : this.#findExpiredEnd() - log.minOffset;
@@ -177,9 +177,10 @@ export class Retention {
       0,
       log.writtenEnd - Math.max(compaction.neededFrom, log.minOffset),
     );
+    const change = expiredBytes - (index?.waitingBytes ?? 0);
     return {
-      entries: { ...room.entries, freeBytes: room.entries.freeBytes + expiredBytes },
-      log: { ...room.log, freeBytes: room.log.freeBytes + expiredBytes - uncopiedBytes },
+      entries: { ...room.entries, freeBytes: room.entries.freeBytes + change },
+      log: { ...room.log, freeBytes: room.log.freeBytes + change - uncopiedBytes },
       logEnd: log.writtenEnd,
     };
   }

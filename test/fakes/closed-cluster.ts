@@ -273,7 +273,8 @@ export class ClosedCluster {
     host.start((runtime) => {
       const { disk, network } = runtime;
       makeDurableFolder(disk, '/tls');
-      writeServerFiles(runtime, '/tls');
+      // A host can restart with a full disk.
+      if (!disk.exists('/tls/server.key')) writeServerFiles(runtime, '/tls');
       const listen = network.listen.bind(network);
       network.listen = (address, accept) => {
         this.ports.add(`${host.name}:${address.port}`);

@@ -108,6 +108,9 @@ export class Trial {
     for (const [name, row] of ROWS.filter(([one]) => lateness(one) < 0)) {
       await this.#tryRequest(pair, name, row);
     }
+    // Alpha has just tried this attribute on its own group. It would forbid every lite subscription.
+    const attributes = { '-lite.sub.wildcard': '' };
+    await alpha.ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', { body: { attributes } });
     await this.#tryGrpc(pair);
     await this.#tryHttp(pair);
     await this.#resendDeadLetters(alpha);

@@ -3,7 +3,7 @@
  * really send, not what a Java client would send. The programs in the folders here share one
  * command line, see `client`.
  */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Admin } from '../../client/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
@@ -35,6 +35,7 @@ beforeAll(async () => {
   const topics = languages.flatMap((language) => [`retried-${language}`, `filtered-${language}`]);
   for (const topic of ['shared', 'delayed', 'decided', ...topics]) {
     await admin.putTopic({ topic, broker: BROKER });
+    await vi.waitUntil(() => admin.findRoute(topic), { timeout: 20_000 });
   }
 });
 

@@ -19,7 +19,8 @@ def sign_in(client):
 
 
 def send(servers, topic, tag, *texts):
-    sender = Producer("senders")
+    # The default of three seconds is too short while other tests start their JVMs.
+    sender = Producer("senders", timeout=30_000)
     sender.set_namesrv_addr(servers)
     sign_in(sender)
     sender.start()

@@ -129,7 +129,7 @@ export class GroupChecker {
     const { masterEpoch, masterId, replicas, safety, syncStateSetEpoch } = group;
     // A registration, and an announcement of the master, change the state but no epoch.
     const starts = Array.from(replicas.values(), ({ startId }) => startId);
-    const announced = [safety?.requiredCopies, safety?.eligible.length];
+    const announced = [safety?.requiredCopies, safety?.laggingMax, safety?.eligible.length];
     const epochs = [masterEpoch, syncStateSetEpoch, ...starts, ...announced].join(' ');
     const same = this.#byEpochs.get(epochs) ?? group;
     this.#byEpochs.set(epochs, same);

@@ -194,7 +194,7 @@ test.each([
 });
 
 test.each([
-  [{ trustCertPath: '' }, /certificate/],
+  [{ trustCertPath: '' }, /certificate: name its authority in s3\.caSecretName/],
   [{ isVirtualHost: true }, /^Cannot read https:\/\/mq\.localhost\/a\/b\/1: Hostname/],
 ])('a server with a wrong certificate gets no request: %o', async (settings, reason) => {
   const { open, requests } = await serve(accept());

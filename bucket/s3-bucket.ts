@@ -31,6 +31,7 @@ const KEY_PAUSES_MS = [...RETRY_PAUSES_MS, 10_000, 20_000, 30_000, 60_000];
 const PART_SILENT_MS = [2000, 4000, 8000, 16_000];
 const IDLE_CONNECTIONS_MAX = 64;
 const NO_BODY = Buffer.alloc(0);
+const UNKNOWN_AUTHORITY = /^.*?(?:first|issuer|self-signed) certificate/;
 
 /** The query parameter for the next page of a list. Tencent COS documents only the older `marker`. */
 type PageParameter = 'continuation-token' | 'marker';
@@ -221,9 +222,16 @@ function pausesAfter({ reaction }: Refusal): readonly number[] {
   return reaction === 'wait' ? RETRY_PAUSES_MS : [];
 }
 
+/** Replaces Node's advice about an unknown certificate authority with the settings that help here. */
+function explainUntrusted(message: string): string {
+  const reason = UNKNOWN_AUTHORITY.exec(message)?.[0];
+  if (reason === undefined) return message;
+  return `${reason}: name its authority in s3.caSecretName, or in the option that ends in TrustCertPath`;
+}
+
 function asRefusal(error: unknown): Refusal {
   if (error instanceof Refusal) return error;
-  if (error instanceof NetworkError) return new Refusal(error.message, 'wait');
+  if (error instanceof NetworkError) return new Refusal(explainUntrusted(error.message), 'wait');
   // The file with an access key or a token cannot be read.
   if (error instanceof BucketError) return new Refusal(error.message, 'give up', true);
   // The library throws plain errors for answers that it cannot parse.

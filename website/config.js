@@ -68,7 +68,8 @@ export default {
     attrs: { disable: true },
     // The highlighter has no grammar for it, and would warn.
     languages: [{ name: 'promql', scopeName: 'source.promql', patterns: [], repository: {} }],
-    config: keepDiagrams,
+    // The emoji rule would turn characters such as `:/` into pictures.
+    config: (markdown) => markdown.disable('emoji').use(keepDiagrams),
   },
   themeConfig: {
     // Few pages are translated, so the switch leads to the first page of the other language.

@@ -1,11 +1,9 @@
 /** Runs the steps of the manual that copy and restore a store without volume snapshots. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
-import { PROGRAMS } from '../api-server.ts';
 import { stepsOf } from '../manual.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
-import { Namespace, SLOW_MS } from './namespace.ts';
+import { Namespace } from './namespace.ts';
 
 const PAGE = 'copying-stores';
 const NEW = 'Restore into a new cluster';
@@ -50,24 +48,15 @@ afterAll(async () => {
   scratch[Symbol.dispose]();
 });
 
-/** As somebody whose current namespace is this one. */
-async function runSteps({ name }: Namespace, steps: string): Promise<string> {
-  const kubectl = `kubectl() { command kubectl -n ${name} "$@"; }`;
-  const env = { KUBECONFIG: nodes.kubeconfig, PATH: `${PROGRAMS}:${process.env['PATH']}` };
-  const script = `${kubectl}\n${steps}`;
-  await using running = new Running(['sh', '-ec', script], { cwd: scratch.path, env });
-  return await running.done(0, SLOW_MS);
-}
-
 test('a copy of a broker under load is restored into another namespace and cluster', async () => {
   await shop.send('orders', 'kept', 'before the copy');
   const seen = await shop.whileSending('orders', async () => {
-    const lastFile = await runSteps(shop, stepsOf(PAGE, 'Copy without snapshots'));
+    const lastFile = await shop.runSteps(stepsOf(PAGE, 'Copy without snapshots'), scratch.path);
     expect(lastFile.trim()).toBe('abort');
   });
   expect(seen.lost).toEqual([]);
-  await runSteps(drill, stepsOf(PAGE, NEW, 1));
-  await runSteps(drill, stepsOf(PAGE, NEW, 2));
+  await drill.runSteps(stepsOf(PAGE, NEW, 1), scratch.path);
+  await drill.runSteps(stepsOf(PAGE, NEW, 2), scratch.path);
   await drill.converged('rmq', 'drill');
   expect(await drill.consume('drill', 'kept')).toContain('before the copy');
 });

@@ -8,7 +8,9 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { definitions } from '../../../manifest/mod.ts';
+import { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
+import { PROGRAMS } from '../api-server.ts';
 import { DashboardPage } from '../dashboard-page.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import type { KubeObject } from '../kube-api.ts';
@@ -79,6 +81,14 @@ export class Namespace {
 
   apply(manifest: string): Promise<string> {
     return this.nodes.kubectl(['-n', this.name, 'apply', '-f', '-'], manifest);
+  }
+
+  /** Runs commands of the manual, as somebody whose current namespace is this one. */
+  async runSteps(steps: string, cwd: string = ROOT): Promise<string> {
+    const script = `kubectl() { command kubectl -n ${this.name} "$@"; }\n${steps}`;
+    const env = { KUBECONFIG: this.nodes.kubeconfig, PATH: `${PROGRAMS}:${process.env['PATH']}` };
+    await using running = new Running(['sh', '-ec', script], { cwd, env });
+    return await running.done(0, SLOW_MS);
   }
 
   require(kind: string, name: string): Promise<KubeObject> {

@@ -169,6 +169,41 @@ test.each([...seeds, UNIDENTIFIED])(
   },
 );
 
+test.each([false, true])(
+  'a broadcasting consumer that is moved back before its heartbeat skips nothing (reset: %s)',
+  async (wasReset) => {
+    const sites = await Sites.start();
+    const place = { topic: 'orders', group: 'all' };
+    const membership = { ...place, clientId: 'one', messageModel: 'BROADCASTING' } as const;
+    const consumer = new RunningConsumer(sites.connect(), membership);
+    await sites.send(3);
+    await sites.settle(consumer.catchUp());
+    // A reset gives even a broadcasting group a commit.
+    const reset = { ...place, timestamp: -1, isForce: true, queueId: -1, offset: -1 };
+    if (wasReset) await sites.ask('INVOKE_BROKER_TO_RESET_OFFSET', reset);
+    await sites.settle(consumer.catchUp());
+    await sites.splitAndPromote();
+    await sites.send(7, sites.other);
+    await sites.settle(consumer.catchUp());
+
+    // These pulls leave the offset in the consumer's file as it is.
+    const kept = await sites.send(2);
+    await sites.ask('PULL_MESSAGE', pullOf('orders', 10, 'all'));
+    kept.push(...(await sites.send(12)));
+    consumer.client = sites.connect();
+    await sites.settle(consumer.beat());
+    for (const offset of [3, 13]) {
+      const pull = { ...pullOf('orders', offset, 'all'), maxMsgNums: 10 };
+      await sites.settle(consumer.client.ask('PULL_MESSAGE', pull));
+    }
+
+    consumer.client = sites.connect();
+    await sites.settle(consumer.restart());
+    await sites.settle(consumer.catchUp());
+    expect(kept.filter((body) => !consumer.consumed.includes(body))).toEqual([]);
+  },
+);
+
 test('offsets are checked for the retention time after a promotion, and not after a switchover', async () => {
   const sites = await Sites.start();
   const pull = async (offset: number) =>

@@ -147,7 +147,8 @@ export class ReaderChecks {
     const first = (goesOn ? former.uncheckedFrom : undefined) ?? offset;
     const begun = this.#begin(place, { connection, first, offset, progress, isLite });
     this.#readings.set(this.#readers.of(connection), keyOf(place), begun);
-    this.#notePosition(progress ?? (begun.setBack && unidentifiedKeyOf(place)), begun);
+    const key = typeof progress === 'string' ? progress : begun.setBack && unidentifiedKeyOf(place);
+    this.#notePosition(key, begun);
     return begun.setBack;
   }
 
@@ -230,7 +231,10 @@ export class ReaderChecks {
   }
 }
 
-/** The position key for a reader that was moved back before its heartbeat told which member it is. */
+/**
+ * The position key for a reader that was moved back and has no position of its own. Its heartbeat may
+ * later show that it is a broadcasting consumer.
+ */
 function unidentifiedKeyOf(place: GroupQueue): string {
   return `${keyOf(place)}@?`;
 }

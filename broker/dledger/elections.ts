@@ -150,7 +150,8 @@ export class DledgerElections implements Elections {
     if (hasLostAll || (wasCrash && (lacksCheckpoint || !wasOwnCrash))) state.noteLack('lost');
     // Drop the epochs that start after the end of the log, which a power cut may have shortened.
     epochs.cutAt(store.writtenEnd);
-    epochs.adoptTerms(store);
+    // With a hidden term, this broker could vote for a log that lacks the records of that term.
+    if (!epochs.adoptTerms(store)) state.noteLack('lost');
     const vote = this.#file.load(this.#position.lastTerm);
     // The store is new. It may replace a lost one, so assume that records are missing.
     if (vote.isBehind === true) state.noteLack('lost');

@@ -49,14 +49,20 @@ export class Epochs {
     this.#save([...older, { epoch, start }], mayUseReserve);
   }
 
-  /** Takes the epochs from the Raft terms in a DLedger log. RocketMQ does not save them in this file. */
-  adoptTerms(store: LogStore): void {
+  /**
+   * Takes the epochs from the Raft terms in a DLedger log. RocketMQ does not save them in this file.
+   * Returns false if damage at the end of the log may hide its last term.
+   */
+  adoptTerms(store: LogStore): boolean {
     const { rawLog } = store;
     const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
     const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);
-    if (store.facts().wasOurs && (isSame || (noted !== undefined && rawLog.endsInDamage))) return;
-    const entries = rawLog.findTerms().map(({ term, start }) => ({ epoch: term, start }));
+    const isSaved = isSame || (noted !== undefined && rawLog.endsInDamage);
+    if (store.facts().wasOurs && isSaved) return true;
+    const terms = rawLog.findTerms();
+    const entries = terms.map(({ term, start }) => ({ epoch: term, start }));
     if (format(entries) !== format(this.all)) this.#save(entries);
+    return terms.at(-1)?.mayNotBeLast !== true;
   }
 
   /**

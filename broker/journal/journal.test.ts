@@ -122,6 +122,16 @@ test('a broker without a replica writes no journal', async () => {
   ]);
 });
 
+test('a master that is stopping tells a replica that it has written no snapshot', async () => {
+  const world = await pair();
+  // The server still runs after this step of a stop, for example while the last spans are exported.
+  world.brokers.get(world.master)?.role.stop();
+  const { code, fields } = await world.ask(world.master, 'PREPARE_REPLICA', {
+    needsSnapshot: true,
+  });
+  expect([code, fields['snapshotEnd']]).toEqual([responseCodes.SUCCESS, undefined]);
+});
+
 test('a slave has topics and commits within 100 ms, and an idle log does not grow', async () => {
   const world = await pair();
   await world.send('orders', 5);

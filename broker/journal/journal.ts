@@ -236,7 +236,8 @@ export class MetadataJournal implements LogTable {
 
   /** Resolves when a snapshot is in the log, or with undefined if none can be written now. */
   async writeSnapshot(): Promise<WrittenSnapshot | undefined> {
-    assert(this.#isMaster, 'a master to write a snapshot');
+    // A master that is stopping still has its role, but no longer writes the journal.
+    if (!this.#isMaster) return undefined;
     if (!this.isOn) this.#moveBackTo(this.#end);
     this.#wantedFor = 'newcomer';
     const { promise } = (this.#snapshotRequests ??= Promise.withResolvers());

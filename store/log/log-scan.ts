@@ -29,6 +29,7 @@ import {
   sizeAt,
   sumEntryHeader,
 } from './entry-layout.ts';
+import { LOST_BYTE } from './leftovers.ts';
 import { bodyAt, storeTimestampAt } from './record-layout.ts';
 import { findFirstPlace } from './record-search.ts';
 
@@ -120,7 +121,8 @@ export class ScannedRecord {
 
   /** Whether another broker may have a better copy. */
   get isSuspect(): boolean {
-    return this.isChanged || this.#isTorn;
+    // An unreadable end that was overwritten has lost its seal, and no other checksum covers it.
+    return this.isChanged || this.#isTorn || this.buffer[this.propertiesEnd - 1] === LOST_BYTE;
   }
 
   /** Whether the record's last sector was never written, and so has zeros that no checksum covers. */

@@ -5,6 +5,7 @@ import { decodeRecord, PROPERTIES_BYTES_MAX, SEAL_BYTES, viewOf } from '../../pr
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, type Message } from '../../test/stores/driven-store.ts';
 import { KeptRecord } from '../compaction/kept-record.ts';
+import { LOST_BYTE } from './leftovers.ts';
 import { ScannedRecord } from './log-scan.ts';
 
 const FILE_BYTES = 262_144;
@@ -55,6 +56,17 @@ test.each([0, 48])('any changed byte is noticed, with a header of %d bytes', asy
     expect([...bytes.keys()].filter(isMissed)).toEqual([]);
   });
   fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, long: 5000 }) });
+});
+
+test('a record whose end was unreadable and has been overwritten is noticed', async () => {
+  const driven = await opened();
+  const property = fc.property(anyMessage, (message) => {
+    const bytes = stored(driven, message);
+    const isMissed = (from: number): boolean =>
+      isIntact(Buffer.from(bytes).fill(LOST_BYTE, from), driven.output.logOffset);
+    expect([...bytes.keys()].filter(isMissed)).toEqual([]);
+  });
+  fc.assert(property, { numRuns: byForm({ quick: 15, gate: 60, long: 1000 }) });
 });
 
 test('a record of any size ends with the checksum that RocketMQ expects', async () => {

@@ -37,9 +37,9 @@ const [API, NODES] = ['test/kubernetes/with-api-server', 'test/kubernetes/with-n
 
 const rows: Readonly<Record<string, Row>> = {
   'power-cuts': { minutes: 10, commands: ['npm run -s power-cuts'] },
-  'planted-defects': { minutes: 30, files: ['**/planted-defects'] },
+  'planted-defects': { minutes: 2, files: ['**/planted-defects'] },
   lives: {
-    minutes: 35,
+    minutes: 45,
     parts: 8,
     files: ['simulation/life/{acting-master,life,versions}', 'simulation/scenarios/elected-master'],
   },
@@ -54,9 +54,9 @@ const rows: Readonly<Record<string, Row>> = {
   'java-r-to-z': { minutes: 35, needs, files: ['test/java/*'] },
   'java-folders': { minutes: 35, needs, files: ['test/java/**/*'] },
   clients: { minutes: 45, needs, files: ['test/{clients,grpc-clients}/**/*'] },
-  chaos: { minutes: 35, needs, parts: 3, files: ['test/chaos/chaos'] },
-  'chaos-dledger': { minutes: 25, needs, files: ['test/chaos/dledger'] },
-  'chaos-others': { minutes: 40, needs, files: ['test/chaos/**/*'] },
+  chaos: { minutes: 20, needs, parts: 3, files: ['test/chaos/chaos'] },
+  'chaos-dledger': { minutes: 20, needs, files: ['test/chaos/dledger'] },
+  'chaos-others': { minutes: 20, needs, files: ['test/chaos/**/*'] },
   'api-a-to-c': { minutes: 25, ...onKubernetes, files: [`${API}/[a-c]*`] },
   'api-d-to-z': { minutes: 25, ...onKubernetes, files: [`${API}/**/*`] },
   'crash-points': {

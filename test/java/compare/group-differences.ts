@@ -19,7 +19,23 @@ const someHeartbeatWith =
       ({ request, body }) => request === 'HEART_BEAT' && JSON.stringify(body ?? '').includes(text),
     );
 
+const OTHER_KIND = { consumeType: 'CONSUME_ACTIVELY', messageModel: 'CLUSTERING' };
+const UNCHANGED = { heartbeatFingerprint: 7, withoutSub: true };
+
 export const groupDifferences: readonly KnownDifference[] = [
+  {
+    reason: 'A heartbeat that says that nothing has changed does not change the kind of its group',
+    requests: ['GET_CONSUMER_CONNECTION_LIST'],
+    place: /^body\.(?:consumeType|messageModel|consumeFromWhere)$/,
+    after: (steps) =>
+      steps.some(({ body }) => JSON.stringify(body ?? '').includes('"withoutSub":true')),
+    example: [
+      createTopic(),
+      heartbeat(),
+      heartbeat({}, { consumerDataSet: [{ groupName: '~g1', ...OTHER_KIND }], ...UNCHANGED }),
+      askBroker('GET_CONSUMER_CONNECTION_LIST'),
+    ],
+  },
   {
     reason: 'Java makes the group of a hand-back that it then cannot read',
     requests: ['UPDATE_CONSUMER_OFFSET'],

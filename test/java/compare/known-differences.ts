@@ -18,6 +18,7 @@ import { staticDifferences } from './static-differences.ts';
 import { topicDifferences } from './topic-differences.ts';
 
 const REFUSED = /./;
+const QUEUE = { brokerName: 'broker-a', queueId: 1 };
 /** Matches remarks that begin with the name of an exception. */
 export const EXCEPTION: RegExp = /^(?:[a-z]\w*\.)+\w*(?:Exception|Error)\b/;
 
@@ -49,6 +50,19 @@ const rows: readonly KnownDifference[] = [
         'LOCK_BATCH_MQ',
         {},
         { clientId: '~c1', mqSet: [{ topic: '~t1', brokerName: 'broker-a', queueId: 0 }] },
+      ),
+    ],
+  },
+  {
+    reason: 'A queue without a topic is the same as one with an empty topic',
+    requests: ['LOCK_BATCH_MQ'],
+    place: /^body\.lockOKMQSet/,
+    after: (steps) => JSON.stringify(steps.at(-1)?.body).includes('"topic":""'),
+    example: [
+      askBroker(
+        'LOCK_BATCH_MQ',
+        {},
+        { consumerGroup: '~g1', clientId: '~c1', mqSet: [QUEUE, { ...QUEUE, topic: '' }] },
       ),
     ],
   },

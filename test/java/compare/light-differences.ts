@@ -6,12 +6,15 @@ import {
   createGroup,
   createLiteParent,
   createTopic,
+  property,
   sendMessage,
   subscribeLite,
   toLiteTopic,
 } from './fixed-steps.ts';
 import type { Step } from './steps.ts';
 
+const LIGHT = { topic: '%LMQ%~q1' };
+const isLight = ({ topic = '' }: Step['fields']): boolean => topic.startsWith('%LMQ%');
 const questions = ['GET_LITE_CLIENT_INFO', 'GET_LITE_GROUP_INFO', 'TRIGGER_LITE_DISPATCH'];
 
 /** The sequences bind only `~g1` to `~t1`. */
@@ -114,6 +117,36 @@ const lite: readonly KnownDifference[] = [
       bindGroup(),
       subscribeLite({ action: 'PARTIAL_REMOVE' }),
       askBroker('GET_LITE_CLIENT_INFO'),
+    ],
+  },
+  {
+    reason: 'A client gets no message of a lite topic that it has left',
+    requests: ['POP_LITE_MESSAGE'],
+    java: 0,
+    gantry: 210,
+    after: (steps) => steps.some(({ body }) => JSON.stringify(body ?? '').includes('_REMOVE')),
+    example: [
+      createLiteParent(),
+      bindGroup(),
+      subscribeLite(),
+      sendMessage(toLiteTopic('~l1')),
+      sendMessage(toLiteTopic('~l1')),
+      subscribeLite({ action: 'PARTIAL_REMOVE' }),
+      askBroker('POP_LITE_MESSAGE'),
+    ],
+  },
+  {
+    reason: 'An offset in a light queue is at most the end of that queue',
+    requests: ['QUERY_CONSUMER_OFFSET'],
+    place: /^fields\.offset$/,
+    after: (steps) =>
+      steps.some(({ fields }) => isLight(fields) && Number(fields['commitOffset']) > 0),
+    example: [
+      createTopic(),
+      createGroup(),
+      sendMessage(property('INNER_MULTI_DISPATCH', LIGHT.topic)),
+      askBroker('UPDATE_CONSUMER_OFFSET', { ...LIGHT, commitOffset: '9' }),
+      askBroker('QUERY_CONSUMER_OFFSET', LIGHT),
     ],
   },
   {

@@ -49,6 +49,19 @@ export const messageDifferences: readonly KnownDifference[] = [
     ],
   },
   {
+    reason: 'A message of a deleted topic cannot be sent back',
+    requests: ['CONSUMER_SEND_MSG_BACK'],
+    java: 0,
+    gantry: /^look message by offset failed/,
+    after: (steps) => steps.some(({ request }) => request.startsWith('DELETE_TOPIC_IN_BROKER')),
+    example: [
+      createTopic(),
+      sendMessage(),
+      askBroker('DELETE_TOPIC_IN_BROKER'),
+      askBroker('CONSUMER_SEND_MSG_BACK'),
+    ],
+  },
+  {
     reason: 'A message without a body is refused in a batch as it is alone',
     requests: ['SEND_BATCH_MESSAGE'],
     java: 0,
@@ -96,6 +109,12 @@ export const messageDifferences: readonly KnownDifference[] = [
       askBroker('SEND_REPLY_MESSAGE', { sysFlag: '1' }, 'hello'),
       pull(),
     ],
+  },
+  {
+    reason: 'A stored reply names its cluster, as every other message does',
+    place: /\.properties\.CLUSTER$/,
+    after: (steps) => steps.some(({ request }) => request.startsWith('SEND_REPLY_MESSAGE')),
+    example: [createTopic(), createGroup(), askBroker('SEND_REPLY_MESSAGE', {}, 'hello'), pull()],
   },
   {
     reason: 'Java takes any message for that of a transaction, and any text for an id',

@@ -109,6 +109,22 @@ export const popDifferences: readonly KnownDifference[] = [
     ],
   },
   {
+    reason: 'A deleted topic or group takes its request modes with it',
+    requests: ['GET_ALL_MESSAGE_REQUEST_MODE'],
+    place: /^body\.messageRequestModeMap/,
+    after: (steps) => steps.some(({ request }) => /^DELETE_(?:TOPIC|SUBSCRIPTION)/.test(request)),
+    example: [
+      createTopic(),
+      askBroker(
+        'SET_MESSAGE_REQUEST_MODE',
+        {},
+        { topic: '~t1', consumerGroup: '~g1', mode: 'POP' },
+      ),
+      askBroker('DELETE_TOPIC_IN_BROKER'),
+      askBroker('GET_ALL_MESSAGE_REQUEST_MODE'),
+    ],
+  },
+  {
     reason: 'Gantry keeps pops in a journal, and writes revive notes only for those that stay open',
     place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,
     example: [

@@ -41,6 +41,18 @@ const older: readonly KnownDifference[] = [
     ],
   },
   {
+    reason: 'Applies the filter of a notification, as later releases do',
+    requests: ['NOTIFICATION'],
+    place: /^(?:code|fields\.hasMsg)$/,
+    after: (steps) => steps.at(-1)?.fields['exp'] !== undefined,
+    example: [
+      createTopic(),
+      createGroup(),
+      sendMessage(),
+      askBroker('NOTIFICATION', { expType: 'TAG', exp: 'green' }),
+    ],
+  },
+  {
     reason: 'Reads the fields for lite topics, as later releases do',
     place: /./,
     after: (steps) =>

@@ -31,10 +31,10 @@ test.each(cases)('$damage loses no acknowledged message: $seed', async ({ damage
   cluster.settings.push(`logScanBytesPerSecond=${2 ** 25}`);
   await cluster.heal();
   const runtime = simulation.host('client').boot();
-  const connect = () => new GroupClient(runtime, () => [`${cluster.master?.name}:10911`]);
+  const connect = () => new GroupClient(runtime, () => [`${cluster.master.name}:10911`]);
   const send = (body: string) => simulation.settle(connect().attemptSend('orders', body, {}));
 
-  const former = cluster.master as Host;
+  const former = cluster.master;
   await send('first');
   await simulation.run(3000);
   const start = cluster.endOf(former);
@@ -43,7 +43,7 @@ test.each(cases)('$damage loses no acknowledged message: $seed', async ({ damage
   await send('unacknowledged'.repeat(40));
   await cluster.stop(former);
   await simulation.run(8000);
-  const damaged = cluster.master as Host;
+  const damaged = cluster.master;
   for (const body of LATER) expect(await send(body)).toBeTruthy();
   await simulation.run(3000);
 

@@ -20,7 +20,7 @@ export function findTerms(segments: Segments, end: number): Term[] {
   });
   let terms: Term[] = [];
   let lastEnd = segments.start;
-  let isEndKnown = true;
+  let isEndKnown = true as boolean;
   const onDamage = (): void => void (isEndKnown = false);
   const visit = (record: ScannedRecord): void => {
     const { term } = record;

@@ -100,7 +100,7 @@ export function endTransaction(
   throw new Failure('SystemBusy', 'the message cannot be stored now: the producer is asked later');
 }
 
-/** Ids count only after a loss. RocketMQ ignores them, so existing programs may send wrong ids. */
+/** Compares ids only after the log lost its end. RocketMQ ignores ids, so programs may send any. */
 function requireSame({ lostOffsets }: EndParts, header: Header, half: DecodedRecord): void {
   if (
     lostOffsets.isWatching &&

@@ -27,7 +27,7 @@ export function findTerms(segments: Segments, end: number): Term[] {
     // Ignore the term of the first record after damage, because the scan finds it without its header.
     const isOwnTerm = record.headerBytes > 0 || record.start === lastEnd || terms.length === 0;
     // Records of an unknown term count towards the next known term. Otherwise a repair could replace
-    // them with records that the earlier term's leader never got acknowledged.
+    // them with unacknowledged records of the earlier term's leader.
     isEndKnown = isOwnTerm && !record.isChanged;
     if (!isEndKnown) return;
     if (term !== terms.at(-1)?.term) {

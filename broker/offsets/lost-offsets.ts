@@ -185,15 +185,8 @@ export class LostOffsets {
 
   /** Whether a request meant a lost message, whose log offset now belongs to `message`. */
   isOtherMessage(message: DecodedRecord, ...ids: (string | undefined)[]): boolean {
-    if (message.logOffset < (this.#checks?.watch.logEnd ?? Number.POSITIVE_INFINITY)) return false;
-    const named = ids.filter((id) => id !== undefined && id !== '');
-    const properties = parseProperties(message.properties);
-    const own = [
-      properties.get(PROPERTY.UNIQUE_KEY),
-      properties.get(PROPERTY.ORIGIN_MESSAGE_ID),
-      offsetMessageId(message.storeHost, message.logOffset),
-    ];
-    return named.length > 0 && !named.some((id) => own.includes(id));
+    const logEnd = this.#checks?.watch.logEnd ?? Number.POSITIVE_INFINITY;
+    return message.logOffset >= logEnd && namesOtherMessage(message, ids);
   }
 
   #save(entry: LossEntry): void {
@@ -245,6 +238,18 @@ export class LostOffsets {
     if (this.#checks === undefined) return undefined;
     return group === TOOLS_GROUP || isSystemTopic(topic) ? undefined : this.#checks;
   }
+}
+
+/** Whether a request has message ids, and none of them belongs to `message`. */
+export function namesOtherMessage(message: DecodedRecord, ids: (string | undefined)[]): boolean {
+  const named = ids.filter((id) => id !== undefined && id !== '');
+  const properties = parseProperties(message.properties);
+  const own = [
+    properties.get(PROPERTY.UNIQUE_KEY),
+    properties.get(PROPERTY.ORIGIN_MESSAGE_ID),
+    offsetMessageId(message.storeHost, message.logOffset),
+  ];
+  return named.length > 0 && !named.some((id) => own.includes(id));
 }
 
 export function answerToCommit(isTaken: boolean, isLimited: boolean): { remark?: string } {

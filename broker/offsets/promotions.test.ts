@@ -269,32 +269,48 @@ test('the offset that an administrator gives a group is taken, or the call fails
   expect(await sites.settle(refused)).toMatch(/Cannot set the offset.*previously reset/);
 });
 
-test('a request about a lost message does nothing to the one that has its offset now', async () => {
+/** Resolves with the log offset. */
+async function sendWithId(sites: Sites, id: string, more = '', sysFlag = 0): Promise<number> {
+  const properties = `UNIQ_KEY\u0001${id}\u0002${more}`;
+  const sent = await sites.settle(
+    sites.connect().attemptSend('orders', 'm', { properties, sysFlag }),
+  );
+  return Number.parseInt(sent?.fields['msgId']?.slice(-16) ?? '', 16);
+}
+
+test('a send-back of a lost message does nothing to the message that has its offset now', async () => {
   const sites = await Sites.start();
   await sites.splitAndPromote();
-  const client = sites.connect();
-  const send = async (more: string, sysFlag = 0) => {
-    const properties = `UNIQ_KEY\u0001new\u0002${more}`;
-    const sent = await sites.settle(client.attemptSend('orders', 'm', { properties, sysFlag }));
-    return Number.parseInt(sent?.fields['msgId']?.slice(-16) ?? '', 16);
-  };
-  const back = { group: 'readers', delayLevel: -1, offset: await send('') };
+  const back = { group: 'readers', delayLevel: -1, offset: await sendWithId(sites, 'new') };
   const sendBack = (originMsgId: string) =>
     sites.ask('CONSUMER_SEND_MSG_BACK', { ...back, originMsgId });
   expect((await sendBack('lost')).remark).toContain('look message by offset failed');
   expect((await sendBack('new')).code).toBe(SUCCESS);
-
-  const half = 'TRAN_MSG\u0001true\u0002PGROUP\u0001senders\u0002';
-  const commitLogOffset = await send(half, SYS_FLAG.transactionPrepared);
-  const end = { producerGroup: 'senders', tranStateTableOffset: 0, commitLogOffset };
-  const rollback = { ...end, msgId: 'lost', commitOrRollback: 12 };
-  expect((await sites.ask('END_TRANSACTION', rollback)).remark).toContain('was lost');
-  client.notify(requestOf('END_TRANSACTION', rollback));
-  client.notify(requestOf('END_TRANSACTION', { ...end, msgId: 'new', commitOrRollback: 8 }));
-  await sites.pair.simulation.run(200);
-  const { body } = await sites.ask('PULL_MESSAGE', pullOf('orders', 0));
-  expect([...decodeRecords(body)]).toHaveLength(2);
 });
+
+test.for([
+  { idLength: 3, steps: ['splitAndPromote'] },
+  { idLength: 32, steps: ['splitAndPromote', 'pass'] },
+  { idLength: 34, steps: [] },
+] as const)(
+  'the decision about a lost transaction ends no other one: ids of $idLength, after $steps',
+  async ({ idLength, steps }) => {
+    const sites = await Sites.start();
+    for (const step of steps) await sites[step](100);
+    const id = (digit: string) => digit.repeat(idLength);
+    const half = 'TRAN_MSG\u0001true\u0002PGROUP\u0001senders\u0002';
+    const commitLogOffset = await sendWithId(sites, id('B'), half, SYS_FLAG.transactionPrepared);
+    const end = { producerGroup: 'senders', tranStateTableOffset: 0, commitLogOffset };
+    const rollback = { ...end, msgId: id('A'), commitOrRollback: 12 };
+    expect((await sites.ask('END_TRANSACTION', rollback)).remark).toContain('was lost');
+    const client = sites.connect();
+    client.notify(requestOf('END_TRANSACTION', rollback));
+    client.notify(requestOf('END_TRANSACTION', { ...end, msgId: id('B'), commitOrRollback: 8 }));
+    await sites.pair.simulation.run(200);
+    const { body } = await sites.ask('PULL_MESSAGE', pullOf('orders', 0));
+    expect([...decodeRecords(body)]).toHaveLength(1);
+  },
+);
 
 test('a receipt from the former primary acknowledges no message of the new one', async () => {
   const sites = await Sites.start();

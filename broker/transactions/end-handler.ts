@@ -14,7 +14,7 @@ import type { RecordStore } from '../../store/mod.ts';
 import type { OwnersPort } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../lifecycle/role.ts';
-import type { LostOffsets } from '../offsets/lost-offsets.ts';
+import { type LostOffsets, namesOtherMessage } from '../offsets/lost-offsets.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { immunityMs } from './half-messages.ts';
 import type { Decision } from './transaction-counts.ts';
@@ -38,12 +38,14 @@ export interface EndParts {
   readonly store: RecordStore;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
-  readonly lostOffsets: Pick<LostOffsets, 'isOtherMessage' | 'isWatching'>;
+  readonly lostOffsets: Pick<LostOffsets, 'isOtherMessage'>;
   readonly owners: Pick<OwnersPort, 'mayEnd'>;
 }
 
 /** The value of `commitOrRollback` when the producer does not know yet. */
 const UNDECIDED = 0;
+/** The message ids that client libraries generate. */
+const GENERATED_ID = /^[0-9A-F]{32,}$/i;
 const decisions = new Map<number, Decision>([
   [8, 'commit'],
   [12, 'rollback'],
@@ -94,20 +96,31 @@ export function endTransaction(
   if (half.queueOffset !== header.tranStateTableOffset) {
     throw new Failure('InternalError', 'The transaction state table offset wrong');
   }
-  requireSame(parts, header, half);
+  requireSame(parts, header, half, properties.get(PROPERTY.UNIQUE_KEY));
   requireInTime(parts, header, half, immunityMs(properties));
   if (parts.transactions.end(half, properties, decision)) return;
   throw new Failure('SystemBusy', 'the message cannot be stored now: the producer is asked later');
 }
 
-/** Compares ids only after the log lost its end. RocketMQ ignores ids, so programs may send any. */
-function requireSame({ lostOffsets }: EndParts, header: Header, half: DecodedRecord): void {
-  if (
-    lostOffsets.isWatching &&
-    lostOffsets.isOtherMessage(half, header.msgId, header.transactionId)
-  ) {
-    throw new Failure('InternalError', 'Cannot end the transaction: its half message was lost');
-  }
+/**
+ * A new half message can have the offsets of one that was lost in a failover, in a restore or with a
+ * disk. So two ids from client libraries must always be equal. Other ids are compared only shortly
+ * after a known loss, because RocketMQ ignores ids, and existing programs may send any text.
+ */
+function requireSame(
+  { lostOffsets }: EndParts,
+  header: Header,
+  half: DecodedRecord,
+  key = '',
+): void {
+  const { msgId = '', transactionId } = header;
+  if (msgId === key && key !== '') return;
+  const isOther =
+    GENERATED_ID.test(key) && GENERATED_ID.test(msgId)
+      ? namesOtherMessage(half, [msgId, transactionId])
+      : lostOffsets.isOtherMessage(half, msgId, transactionId);
+  if (!isOther) return;
+  throw new Failure('InternalError', 'Cannot end the transaction: its half message was lost');
 }
 
 /** If the producer's immunity time is set and has passed, only its answer to a check is accepted. */

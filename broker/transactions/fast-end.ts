@@ -35,7 +35,7 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
   let times: HistogramSeries | undefined;
   return (scan, buffer, connection) => {
     if ((scan.flag & ONEWAY_FLAG) === 0 || !fields.find(scan, buffer)) return false;
-    const header = readHeader(fields, scan, buffer, parts.lostOffsets.isWatching);
+    const header = readHeader(fields, scan, buffer);
     if (header.producerGroup === undefined) return false;
     const { brokerName } = config;
     if ((fields.text(scan, buffer, FIELDS.bname) ?? brokerName) !== brokerName) return false;
@@ -53,10 +53,10 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
 }
 
 /** Misreading an unusual value can only cause a refusal, and then the slow path reads the request. */
-function readHeader(fields: NamedFields, scan: HeaderScan, buffer: Buffer, needsIds: boolean) {
+function readHeader(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
   return {
-    msgId: needsIds ? fields.text(scan, buffer, FIELDS.msgId) : undefined,
-    transactionId: needsIds ? fields.text(scan, buffer, FIELDS.transactionId) : undefined,
+    msgId: fields.text(scan, buffer, FIELDS.msgId),
+    transactionId: fields.text(scan, buffer, FIELDS.transactionId),
     producerGroup: fields.text(scan, buffer, FIELDS.producerGroup),
     tranStateTableOffset: fields.number(scan, buffer, FIELDS.tranStateTableOffset),
     commitLogOffset: fields.number(scan, buffer, FIELDS.commitLogOffset),

@@ -32,11 +32,13 @@ interface Half {
 }
 
 async function sendHalf({ ask, runtime }: BrokerWorld, text: string, more = ''): Promise<Half> {
-  const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001producers\u0002UNIQ_KEY\u0001key of ${text}\u0002${more}`;
+  // A text of 32 digits is its own key, in the form that client libraries generate.
+  const key = /^[0-9A-F]{32}$/.test(text) ? text : `key of ${text}`;
+  const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001producers\u0002UNIQ_KEY\u0001${key}\u0002${more}`;
   const bornTimestamp = runtime.clock.wallMs();
   const header = sendHeader({ queueId: 2, sysFlag: PREPARED, properties, bornTimestamp });
   const { code, fields } = await ask('SEND_MESSAGE', header, Buffer.from(text));
-  expect([code, fields['queueId'], fields['transactionId']]).toEqual([0, '2', `key of ${text}`]);
+  expect([code, fields['queueId'], fields['transactionId']]).toEqual([0, '2', key]);
   return {
     tranStateTableOffset: Number(fields['queueOffset']),
     commitLogOffset: Number.parseInt((fields['msgId'] ?? '').slice(-16), 16),
@@ -352,6 +354,9 @@ test.each(['JSON', 'ROCKETMQ'] as const)(
       'no number': { commitLogOffset: 'x' },
       'further field': { ns: 'shop' },
       'wrong id': { msgId: '7F000001'.repeat(4) },
+      ['A'.repeat(32)]: { msgId: '7F000001'.repeat(4) },
+      ['B'.repeat(32)]: { msgId: '7F000001'.repeat(4), transactionId: 'B'.repeat(32) },
+      ['C'.repeat(32)]: { msgId: 'x' },
     };
     const outcome = (how: 'call' | 'notify') =>
       withBroker([], async (world) => {
@@ -367,8 +372,8 @@ test.each(['JSON', 'ROCKETMQ'] as const)(
         return [await textsIn(world), await textsIn(world, OPERATION_HALF_TOPIC, 0)];
       });
     const expected = [
-      ['committed', 'with a sign', 'further field', 'wrong id'],
-      ['0,', '1,', '4,', '9,', '10,'],
+      ['committed', 'with a sign', 'further field', 'wrong id', 'B'.repeat(32), 'C'.repeat(32)],
+      ['0,', '1,', '4,', '9,', '10,', '12,', '13,'],
     ];
     expect(await outcome('notify')).toEqual(expected);
     expect(await outcome('call')).toEqual(expected);

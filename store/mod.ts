@@ -36,6 +36,7 @@ export { BLANK, CUT, ScannedRecord } from './log/log-scan.ts';
 export type { TailPage, TailRange } from './log/lost-files.ts';
 export { type LogOffset, type QueueOffset, queueOffset } from './log/offsets.ts';
 export { hasQueueOffset, TOPIC_BYTES_MAX } from './log/record-layout.ts';
+export type { Terms } from './log/terms.ts';
 export { MessageStore, STAGED_BYTES_MAX, type StoreFacts } from './message-store.ts';
 export { findMismatches } from './mismatches.ts';
 export type { StoreObserver } from './observers.ts';

@@ -7,7 +7,7 @@ import { BLANK_BYTES, ENTRY_HEADER_BYTES, type EntryPosition } from './log/entry
 import { LogScan, type ScannedRecord } from './log/log-scan.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
-import { findTerms, type Term } from './log/terms.ts';
+import { findTerms, type Terms } from './log/terms.ts';
 import { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
@@ -88,6 +88,11 @@ export class RawLog {
   /** Begins a repair if these bytes are damaged. Returns whether to wait for it. */
   check(offset: number, bytes = 1): boolean {
     return this.#parts.repair.log.check(offset, bytes);
+  }
+
+  /** Like `check`, but does not try again to repair lost bytes. */
+  request(offset: number, bytes: number): boolean {
+    return this.#parts.repair.log.request(offset, bytes);
   }
 
   findDamage(from: number, end: number): { from: number; end: number } | undefined {
@@ -237,7 +242,7 @@ export class RawLog {
   }
 
   /** Finds where each term begins. This reads whole files. */
-  findTerms(): Term[] {
+  findTerms(): Terms {
     const { segments, writtenEnd } = this.#parts.log;
     return findTerms(segments, writtenEnd);
   }

@@ -7,6 +7,7 @@ import { brokerReplicas } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type LogPosition, type StreamMessage, StreamRaft, type Vote } from '../../raft/mod.ts';
 import { formatAddress, SampledWarning, sleep } from '../../runtime/mod.ts';
+import type { Terms } from '../../store/mod.ts';
 import { listOf, type Peer, peersOf } from '../options/dledger.ts';
 import type { ElectionResult, Facts } from '../replication/core-events.ts';
 import type { Elections, OpenPort } from '../replication/elections.ts';
@@ -51,6 +52,8 @@ export class DledgerElections implements Elections {
   readonly #tickMs: number;
   /** Whether the config file says `SLAVE`. This is a copy, because elections change `brokerRole`. */
   readonly #wasSlave: boolean;
+  /** Damage that may hide the start of a term. The broker has no epochs until the repair has ended. */
+  #hidden: Terms['hidden'] = [];
   #isStarted = false;
   /** Until this time, this broker becomes the master only if no other broker does. */
   #standsBackUntilMs = Number.NEGATIVE_INFINITY;
@@ -60,7 +63,7 @@ export class DledgerElections implements Elections {
   #installTicks = 0;
 
   constructor(replication: Replication) {
-    const { config, runtime, store } = replication;
+    const { config, runtime } = replication;
     this.#replication = replication;
     const members = (this.#members = peersOf(config));
     replication.ownId = members.find(({ id }) => id === config.dLegerSelfId)?.brokerId ?? 0;
@@ -78,9 +81,7 @@ export class DledgerElections implements Elections {
     const { heard } = (this.#port = new RaftPort(replication));
     replication.findOthers = () => {
       const known = members.flatMap(({ id }) => heard.get(id)?.address ?? []);
-      const needsAll =
-        replication.core.isFeeding || (store.damagedTail.isOpen && this.#raft.leader === undefined);
-      if (needsAll && known.length < members.length - 1) return Promise.resolve(undefined);
+      if (replication.core.isFeeding && !this.#hasHeardAll) return Promise.resolve(undefined);
       return Promise.resolve(known.map((one) => ({ address: formatAddress(one) })));
     };
     this.countDisks = diskCounter(replication);
@@ -88,6 +89,20 @@ export class DledgerElections implements Elections {
 
   get term(): number {
     return this.#raft.term;
+  }
+
+  get awaitsMembers(): boolean {
+    return this.#awaitsRepair && this.#raft.leader === undefined && !this.#hasHeardAll;
+  }
+
+  /** Whether damage hides the end or the terms of the log. The broker then takes no role. */
+  get #awaitsRepair(): boolean {
+    return this.#hidden.length > 0 || this.#replication.store.damagedTail.isOpen;
+  }
+
+  get #hasHeardAll(): boolean {
+    const heard = this.#members.filter(({ id }) => this.#port.heard.has(id));
+    return heard.length >= this.#members.length - 1;
   }
 
   get contact(): Facts['contact'] {
@@ -109,7 +124,7 @@ export class DledgerElections implements Elections {
     const take = (message: StreamMessage): void => {
       // A broker with a damaged log ignores all messages but heartbeats, so it cannot win. It campaigns
       // only because the answers show which brokers can repair its log.
-      if (this.#replication.store.damagedTail.isOpen && message.kind !== 'heartbeat') return;
+      if (this.#awaitsRepair && message.kind !== 'heartbeat') return;
       this.#run(() => this.#raft.step(message));
     };
     const server = await this.#port.listen(open, take, (id) => this.#raft.suspect(id));
@@ -150,9 +165,11 @@ export class DledgerElections implements Elections {
     if (hasLostAll || (wasCrash && (lacksCheckpoint || !wasOwnCrash))) state.noteLack('lost');
     // Drop the epochs that start after the end of the log, which a power cut may have shortened.
     epochs.cutAt(store.writtenEnd);
-    // With a hidden term, this broker could vote for a log that lacks the records of that term.
-    if (!epochs.adoptTerms(store)) state.noteLack('lost');
-    const vote = this.#file.load(this.#position.lastTerm);
+    // A guessed start of a term could make another broker cut the only good copy of a record.
+    const mayGuess = false;
+    const { hidden, terms } = epochs.adoptTerms(store, mayGuess);
+    this.#hidden = hidden;
+    const vote = this.#file.load(terms.at(-1)?.term ?? this.#position.lastTerm);
     // The store is new. It may replace a lost one, so assume that records are missing.
     if (vote.isBehind === true) state.noteLack('lost');
     // Clear two notes that other replication modes leave: `exit` (where the store left its group to run
@@ -196,7 +213,19 @@ export class DledgerElections implements Elections {
     return { lastIndex: appendedEnd - Number(losesTie), lastTerm };
   }
 
+  /** Reads the terms again when the damage that hid them is repaired, or no broker has a copy. */
+  #adoptRepairedTerms(): void {
+    const { epochs, state, store } = this.#replication;
+    if (this.#hidden.some(({ from, end }) => store.rawLog.request(from, end - from))) return;
+    // With a hidden term, this broker could vote for a log that lacks the records of that term.
+    if (this.#hidden.some(({ from, end }) => store.rawLog.findDamage(from, end))) {
+      state.noteLack('lost');
+    }
+    if (findDiskError(() => epochs.adoptTerms(store)) === undefined) this.#hidden = [];
+  }
+
   #tick(): void {
+    if (this.#hidden.length > 0) this.#adoptRepairedTerms();
     this.#installTicks = this.#replication.journal().isInstalled ? 0 : this.#installTicks + 1;
     this.#run(() => this.#raft.tick());
     const needs =
@@ -233,10 +262,10 @@ export class DledgerElections implements Elections {
   }
 
   #takeRole(): void {
-    const { role, runtime, store } = this.#replication;
+    const { role, runtime } = this.#replication;
     const { isLeader, leaderToFollow: leader, term } = this.#raft;
     const termOfRole = isLeader || leader !== undefined ? term : undefined;
-    if (termOfRole === this.#termOfRole || store.damagedTail.isOpen) return;
+    if (termOfRole === this.#termOfRole || this.#awaitsRepair) return;
     this.#termOfRole = termOfRole;
     // Lead even with a full disk. Brokers with free space have already had their chance to campaign.
     const mayUseReserve = true;

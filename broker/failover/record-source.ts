@@ -21,8 +21,10 @@ export function recordSource(
   const answersMax = elections.term === undefined ? Number.POSITIVE_INFINITY : 2;
   return async (wanted) => {
     for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
+      const { awaitsMembers = false } = elections;
       const result = await askAll(replication, wanted);
       if (Buffer.isBuffer(result)) return result;
+      if (awaitsMembers) continue;
       // Do not count this attempt: with so few brokers, the group cannot take messages anyway.
       if (result.answered < Math.min(answersMax, replication.requiredCopies)) continue;
       if (result.away > 0 && ++attempts < ATTEMPTS_MAX) continue;

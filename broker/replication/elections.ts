@@ -23,6 +23,8 @@ export interface Elections extends Pick<Facts, 'contact' | 'peers' | 'quorum'> {
   readonly mayLackTail?: boolean;
   readonly startMs?: number;
   readonly term?: number;
+  /** Whether a repair must wait for members whose addresses `findOthers` does not know yet. */
+  readonly awaitsMembers?: boolean;
   /** Asks the other brokers how full their disks are. Used by an elected master. */
   readonly countDisks?: ReturnType<typeof diskCounter>;
   /** Opens the ports that elections need. Called before `start`. Rejects with a `NetworkError`. */

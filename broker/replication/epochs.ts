@@ -11,7 +11,7 @@
  */
 import { crc32 } from '../../protocol/mod.ts';
 import { type Disk, readText } from '../../runtime/mod.ts';
-import type { LogStore } from '../../store/mod.ts';
+import type { LogStore, Terms } from '../../store/mod.ts';
 import { replaceWithReserve } from './state/reserve-file.ts';
 
 export interface Epoch {
@@ -51,18 +51,19 @@ export class Epochs {
 
   /**
    * Takes the epochs from the Raft terms in a DLedger log. RocketMQ does not save them in this file.
-   * Returns false if damage at the end of the log may hide its last term.
+   * If damage hides the start of a term and `mayGuess` is false, no epoch is known afterwards.
    */
-  adoptTerms(store: LogStore): boolean {
+  adoptTerms(store: LogStore, mayGuess = true): Terms {
     const { rawLog } = store;
     const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
     const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);
     const isSaved = isSame || (noted !== undefined && rawLog.endsInDamage);
-    if (store.facts().wasOurs && isSaved) return true;
-    const terms = rawLog.findTerms();
+    if (store.facts().wasOurs && isSaved) return { terms: [], hidden: [] };
+    const found = rawLog.findTerms();
+    const terms = mayGuess || found.hidden.length === 0 ? found.terms : [];
     const entries = terms.map(({ term, start }) => ({ epoch: term, start }));
     if (format(entries) !== format(this.all)) this.#save(entries);
-    return terms.at(-1)?.mayNotBeLast !== true;
+    return found;
   }
 
   /**

@@ -105,7 +105,7 @@ test.each([1, 3, 4, 5, 11])('the terms are found again if each has %i entries', 
     for (let entry = 0; entry < count; entry++) driven.put(large);
     return { term, start };
   });
-  expect(driven.store.rawLog.findTerms()).toEqual(terms);
+  expect(driven.store.rawLog.findTerms()).toEqual({ terms, hidden: [] });
 });
 
 test('what RocketMQ has committed is confirmed, and it learns of ours only after a clean close', async () => {
@@ -144,7 +144,7 @@ test('a plain log goes on as a DLedger log, and its files stay apart on every br
   expect((await leader.open({ dledgerId })).rawLog.beginTerm(7)).toBe(2 * 8192);
   for (let count = 0; count < 6; count++) leader.put(large);
   expect(entriesOf(leader)).toEqual([0, 1, 2, 3, 4, 5].map((index) => `${index}:7`));
-  expect(leader.store.rawLog.findTerms()).toEqual([
+  expect(leader.store.rawLog.findTerms().terms).toEqual([
     { term: 0, start: 0 },
     { term: 7, start: 2 * 8192 },
   ]);

@@ -33,7 +33,7 @@ export async function ordinaryCluster(): Promise<Recording> {
   return cluster.recording;
 }
 
-export const clusterSituations: Readonly<Record<string, () => Promise<Recording>>> = {
+export const clusterSituations = {
   GantryBrokerDown: async () => {
     const cluster = await started();
     cluster.broker.kill();
@@ -116,7 +116,9 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
     ]);
     const { at, simulation } = cluster;
     const runtime = signing(simulation.host('admin').boot(), { accessKey: 'a', secretKey: 'b' });
-    const body = Buffer.from('{"prefixes":["orders"],"limits":{"topics":1}}');
+    const body = Buffer.from(
+      '{"prefixes":["orders"],"limits":{"topics":1,"storedBytes":1073741824}}',
+    );
     const [client, request] = [new RemotingClient(runtime), { header: { subject: 'shop' }, body }];
     await simulation.settle(client.request(at, brokerRequests.AUTH_PUT_TENANT, request));
     return pass(cluster, 20);
@@ -187,7 +189,7 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
     });
     return cluster.recording;
   },
-};
+} satisfies Record<string, () => Promise<Recording>>;
 
 /** Serves for some minutes before anything happens. */
 async function started(settings: readonly string[] = []): Promise<SimulatedCluster> {
@@ -200,7 +202,12 @@ async function started(settings: readonly string[] = []): Promise<SimulatedClust
 
 /** A file of the log is full, and the files with the credentials of its bucket are missing. */
 async function withoutBucket(): Promise<SimulatedCluster> {
-  const bucket = ['tierEndpoint=http://s3', 'tierBucket=mq', 'tierId=one'];
+  const bucket = [
+    'tierEndpoint=http://s3',
+    'tierBucket=mq',
+    'tierId=one',
+    'tierRetentionHours=720',
+  ];
   const small = ['mappedFileSizeCommitLog=262144', 'maxMessageSize=65536'];
   const cluster = await started([...bucket, ...small]);
   for (let count = 0; count < 6; count++) await cluster.send(Buffer.alloc(60_000));

@@ -32,9 +32,11 @@ function restartWithout(site: SiteName, host: string) {
   });
 }
 
+export const healthyStandby = () => record('west', () => undefined);
+
 /** What happens, and all alerts that fire. */
 export const siteSituations: readonly (readonly [string, () => Promise<Recording>, string[]])[] = [
-  ['a healthy standby', () => record('west', () => undefined), []],
+  ['a healthy standby', healthyStandby, []],
   ['a former primary', () => record('east', (pair) => pair.switchTo('west')), []],
   ['a primary with a dead link', () => record('east', cutLink), ['GantryStandbyBehind']],
   ['a standby with a dead link', () => record('west', cutLink), ['GantryStandbyBehind']],

@@ -23,7 +23,6 @@ const ofCluster = clusterRules({
 const groups = [...ofCluster, ...operatorRules];
 export const clusterAlertNames: readonly string[] = alertsIn(ofCluster);
 export const operatorAlertNames: readonly string[] = alertsIn(operatorRules);
-const exprs = groups.flatMap(({ rules }) => rules.map(({ expr }) => expr)).join('\n');
 
 function alertsIn(some: readonly RuleGroup[]): string[] {
   const rules = some.flatMap((group) => group.rules);
@@ -31,13 +30,25 @@ function alertsIn(some: readonly RuleGroup[]): string[] {
 }
 
 /** Alerts that fired at any time of the recording, each once. */
-export async function firedIn(recording: Recording): Promise<string[]> {
+export function firedIn(recording: Recording): Promise<string[]> {
+  return evaluate(recording, groups.map(formatGroup));
+}
+
+/** The queries that return no number at any time of the recording. */
+export async function unansweredIn(recording: Recording, queries: readonly string[]) {
+  const rules = queries.map((query, index) => ({ alert: `Q${index}`, expr: `(${query}) > -Inf` }));
+  const fired = await evaluate(recording, [{ name: 'queries', rules }]);
+  return queries.filter((_, index) => !fired.includes(`Q${index}`));
+}
+
+async function evaluate(recording: Recording, ruleGroups: readonly object[]): Promise<string[]> {
   const promtool = (await run(join(root, 'tools/promtool'))).stdout.trim();
   const folder = mkdtempSync(join(tmpdir(), 'gantry-alerts-'));
   try {
     const [rules, tests] = [join(folder, 'rules.yaml'), join(folder, 'tests.yaml')];
-    writeFileSync(rules, stringify({ groups: groups.map(formatGroup) }));
-    writeFileSync(tests, stringify(testOf(recording, rules)));
+    const text = stringify({ groups: ruleGroups });
+    writeFileSync(rules, text);
+    writeFileSync(tests, stringify(testOf(recording, rules, text)));
     const { stdout, stderr } = await run(promtool, ['test', 'rules', tests]).catch(
       (error: unknown) => error as { stdout: string; stderr: string },
     );
@@ -51,7 +62,7 @@ export async function firedIn(recording: Recording): Promise<string[]> {
 }
 
 /** Expects no alert, so that promtool names those that fired. */
-function testOf(recording: Recording, rules: string): object {
+function testOf(recording: Recording, rules: string, rulesText: string): object {
   const { minutes } = recording;
   return {
     rule_files: [rules],
@@ -59,7 +70,7 @@ function testOf(recording: Recording, rules: string): object {
     tests: [
       {
         interval: '1m',
-        input_series: recording.series((name) => exprs.includes(name)),
+        input_series: recording.series((name) => rulesText.includes(name)),
         promql_expr_test: [
           {
             expr: `max by (alertname) (max_over_time(ALERTS{alertstate="firing"}[${minutes}m]))`,

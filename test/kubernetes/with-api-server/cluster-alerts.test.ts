@@ -5,10 +5,11 @@
 
 import { expect, test } from 'vitest';
 import { clusterSituations, ordinaryCluster } from '../alerts/cluster-situations.ts';
+import { OPTIONAL_ROWS, queriesOfRows } from '../alerts/dashboard-queries.ts';
 import { groupSituations, rolledGroup } from '../alerts/group-situations.ts';
 import { processSituations } from '../alerts/process-situations.ts';
-import { siteSituations } from '../alerts/site-situations.ts';
-import { clusterAlertNames, firedIn } from '../alerts/verdict.ts';
+import { healthyStandby, siteSituations } from '../alerts/site-situations.ts';
+import { clusterAlertNames, firedIn, unansweredIn } from '../alerts/verdict.ts';
 
 const situations = { ...clusterSituations, ...processSituations };
 
@@ -40,4 +41,17 @@ test('a rolling update of a replicated group causes no alert', async () => {
 
 test.each(siteSituations)('two sites: %s', async (_what, play, alerts) => {
   expect(await firedIn(await play())).toEqual(alerts);
+});
+
+const withFeature = {
+  Tenants: clusterSituations.GantryTenantNearLimit,
+  'Second site': healthyStandby,
+  'Tiered storage': clusterSituations.GantryTierFailing,
+};
+
+test.each(OPTIONAL_ROWS)('every query of the dashboard row "%s" has data', async (row) => {
+  const queries = queriesOfRows((title) => title === row);
+  expect(queries).not.toEqual([]);
+  const recording = await withFeature[row]();
+  expect(await unansweredIn(recording, [...queries, 'no_such_metric'])).toEqual(['no_such_metric']);
 });

@@ -12,12 +12,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { Admin, Consumer, Producer, TransactionProducer } from '../../../client/mod.ts';
-import { dashboards } from '../../../operator/monitoring/mod.ts';
 import { brokerRequests } from '../../../protocol/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { root } from '../../../tools/tree.ts';
 import { runGrpcExample } from '../../processes/grpc-example.ts';
 import { Wire } from '../../processes/wire.ts';
+import { OPTIONAL_ROWS, queriesOfRows, variableQueries } from '../alerts/dashboard-queries.ts';
 import { Prometheus } from '../alerts/prometheus.ts';
 import { converged } from '../campaigns/operations.ts';
 import { lenientKind } from '../lenient-kind.ts';
@@ -114,12 +114,9 @@ test('the query for KEDA gives the true lag, also without members', async () => 
 
 test('every query of both dashboards has data, and every rule is evaluated', async () => {
   await using _clients = await useEverything();
-  const queries = dashboards
-    .flatMap(({ rows, variables }) => [
-      ...variables.map(({ query }) => query.replace(/^label_values\((.+), \w+\)$/, '$1')),
-      ...rows.flatMap(({ panels }) => panels.flatMap((one) => one.queries.map(({ expr }) => expr))),
-    ])
-    .map((expr) => expr.replaceAll('$namespace', NAMESPACE).replaceAll('$cluster', 'orders'));
+  // `cluster-alerts.test.ts` checks the optional rows.
+  const ofRows = queriesOfRows((title) => OPTIONAL_ROWS.every((row) => row !== title));
+  const queries = [...variableQueries, ...ofRows];
   const rules = await prometheus.rules();
   const recorded = rules.map(({ name }) => name).filter((name) => name.startsWith('gantry:'));
   await expect.poll(() => withoutData([...queries, ...recorded]), { timeout: 60_000 }).toEqual([]);

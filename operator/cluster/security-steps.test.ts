@@ -28,11 +28,12 @@ function clusterOf(security: object): RocketMQCluster {
 
 /** Each component has its spec, and pods with all the specs since it was last settled. */
 class Components {
-  readonly all: { kind: LiveChild['kind']; pods: GivenSecurity[] }[];
+  readonly all: { kind: LiveChild['kind']; name: string; pods: GivenSecurity[] }[];
 
   constructor(cluster: RocketMQCluster) {
     this.all = childrenOf(cluster).map(({ kind, manifest }) => ({
       kind,
+      name: (manifest['metadata'] as { name: string }).name,
       pods: [manifest['spec'] as GivenSecurity],
     }));
   }
@@ -40,9 +41,10 @@ class Components {
   /** The operator may be killed after it has changed `count` of them. */
   reconcile(wanted: RocketMQCluster, count = Infinity): string | undefined {
     const live = this.all.map(
-      ({ kind, pods }) =>
+      ({ kind, name, pods }) =>
         ({
           kind,
+          name,
           security: pods.at(-1),
           isSettled: pods.length === 1,
           annotations: {},
@@ -105,4 +107,18 @@ test('whenever the wish changes and the operator stops, no server refuses anothe
     }),
     { numRuns: runsOf(40) },
   );
+});
+
+const own = { auth: { logOnly: true } };
+
+test.each([
+  { nameServer: own },
+  { controller: own },
+  { brokerSets: [{ name: 'main', replicas: 3, ...own }] },
+  { proxy: own },
+])("a component's own `auth.logOnly` is not passed on to the others: %j", (fields) => {
+  const [components, wanted] = [new Components(clusterOf({})), clusterOf(fields)];
+  for (let round = 0; round < 3; round++) components.reconcile(wanted);
+  const lastSpecs = ({ all }: Components) => all.map(({ pods }) => pods.at(-1));
+  expect(lastSpecs(components)).toEqual(lastSpecs(new Components(wanted)));
 });

@@ -75,22 +75,29 @@ function tlsStep(
   };
 }
 
-function authStep(
-  { metadata, spec }: RocketMQCluster,
-  running: readonly LiveChild[],
-  facts: Facts,
-): Step {
+function authStep(wanted: RocketMQCluster, running: readonly LiveChild[], facts: Facts): Step {
+  const { metadata, spec } = wanted;
   const { serverSecret, proxySecret } = securityNames(metadata);
   const goal = authLevel(spec.auth);
   const levels = running.map((one) => authLevelOf(one, [serverSecret, proxySecret]));
   const level = nextLevel(goal, levels, facts);
   // See `authProperties` for why `logOnly` stays set after `enabled` is switched off.
-  const isOpening =
-    !facts.isSettled && running.some(({ security }) => security.auth?.logOnly === true);
+  const isOpening = !facts.isSettled && running.some((one) => inheritsLogOnly(wanted, one));
   const logOnly = level === MIDDLE || (level === OPEN && (isOpening || levels.includes(MIDDLE)));
   const fields = { auth: { ...spec.auth, enabled: level > OPEN, logOnly } };
   if (level === goal) return { fields };
   return { fields, state: level === OPEN ? 'auth is off' : 'auth only logs' };
+}
+
+/** Whether the component has `logOnly` from the cluster, and not from an `auth` of its own. */
+function inheritsLogOnly({ metadata, spec }: RocketMQCluster, child: LiveChild): boolean {
+  const given = {
+    NameServer: spec.nameServer,
+    Controller: spec.controller,
+    BrokerSet: spec.brokerSets.find(({ name }) => `${metadata.name}-${name}` === child.name),
+    Proxy: spec.proxy,
+  }[child.kind];
+  return child.security.auth?.logOnly === true && given?.auth === undefined;
 }
 
 function nextLevel(

@@ -39,16 +39,27 @@ const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
 
 /** Values that only rules refuse: changes of an object's identity, and contradictions. */
 const forbidden: Partial<Record<Plural, RegExp>> = {
-  rocketmqclusters:
-    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$|^tls\.issuer\.(?:secretName|issuerRef\..*)$|\.storage\.(?:storageClassName|ephemeral\..*)$|\]\.groupPrefix$|^restore\.|^auth\.issuers/,
+  rocketmqclusters: anyOf(
+    /\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$/,
+    /^tls\.issuer\.(?:secretName|issuerRef\..*)$/,
+    /\.storage\.(?:storageClassName|ephemeral\..*)$/,
+    /\]\.groupPrefix$|^restore\./,
+    // These blocks need further fields, or a secured cluster.
+    /^(?:auth\.issuers|dashboard\.oidc|external|site)\b/,
+    /^brokerSets\[\]\.(?:backup|restore|tiering)\.(?!s3\.)/,
+  ),
   nameservers:
     /^(?:tls\.mode|auth\.enabled|storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
-    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|restore\..*)$/,
+    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|(?:restore|site)\..*)$/,
   topics:
     /^(?:clusterRef\..*|topicName|messageType|queues\.write|compacted|liteExpirationMinutes)$/,
   consumergroups: /^(?:clusterRef\..*|groupName|lite\.resetOnTakeover)$/,
 };
+
+function anyOf(...patterns: RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'));
+}
 
 /** Minimum shares of allowed values: those that no rule refuses, and those that converge. */
 const TAKEN_SHARE_MIN = 0.5;

@@ -142,7 +142,7 @@ function wrongValues(schema: Schema): unknown[] {
     minimum === undefined ? undefined : minimum - 1,
     maximum === undefined ? undefined : maximum + 1,
     maxLength === undefined ? undefined : 'x'.repeat(maxLength + 1),
-    pattern === undefined ? undefined : '!',
+    pattern === undefined ? undefined : ['!', ' '].find((text) => !new RegExp(pattern).test(text)),
     maxItems === undefined ? undefined : Array.from({ length: maxItems + 1 }, () => ({})),
     minItems === undefined ? undefined : [],
     items === undefined ? undefined : [wrongValues(items)[0]],

@@ -24,12 +24,13 @@ const plurals: readonly Plural[] = [
 /** Kubernetes creates these in every namespace. */
 const NOT_OURS = new Set(['configmaps/kube-root-ca.crt', 'serviceaccounts/default']);
 
-/** Set by Kubernetes, or a hash of something that is compared anyway. */
+/** Set by Kubernetes, a hash of something that is compared anyway, or an id that stays for good. */
 const GIVEN = new Set([
   'clusterIP',
   'clusterIPs',
   'volumeName',
   'gantrymq.io/applied',
+  'gantrymq.io/tier-id',
   'kubectl.kubernetes.io/last-applied-configuration',
   'volume.kubernetes.io/selected-node',
 ]);

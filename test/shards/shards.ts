@@ -2,8 +2,8 @@
  * The long form, divided into shards that should each take less than an hour on two cores; only the
  * soak takes two. A test file belongs to the first row with a pattern that matches it.
  *
- * The minutes are estimates, from the sizes in the tests and the times of shorter forms. Correct a row,
- * or divide it, when `make test-long` shows another time.
+ * The minutes are rounded times from a busy machine. Correct a row, or divide it, when `make test-long`
+ * shows another time.
  */
 import { matchesGlob } from 'node:path';
 import { readTree } from '../../tools/tree.ts';
@@ -44,34 +44,34 @@ const rows: Readonly<Record<string, Row>> = {
     files: ['simulation/life/{acting-master,life,versions}', 'simulation/scenarios/elected-master'],
   },
   simulation: { minutes: 20, files: ['simulation/**/*'] },
-  servers: { minutes: 25, files: ['test/servers/*'] },
+  servers: { minutes: 15, files: ['test/servers/*'] },
   broker: { minutes: 30, files: ['broker/**/*'] },
-  integration: { minutes: 20, needs, files: ['test/integration/**/*'] },
-  packages: { minutes: 20, needs, files: ['test/packages/**/*'] },
-  browser: { minutes: 15, needs, files: ['test/browser/**/*'] },
-  compare: { minutes: 50, needs, parts: 2, files: ['test/java/compare/compare'] },
+  integration: { minutes: 10, needs, files: ['test/integration/**/*'] },
+  packages: { minutes: 5, needs, files: ['test/packages/**/*'] },
+  browser: { minutes: 10, needs, files: ['test/browser/**/*'] },
+  compare: { minutes: 15, needs, parts: 2, files: ['test/java/compare/compare'] },
   'java-a-to-q': { minutes: 30, needs, files: ['test/java/[a-q]*'] },
-  'java-r-to-z': { minutes: 35, needs, files: ['test/java/*'] },
-  'java-folders': { minutes: 35, needs, files: ['test/java/**/*'] },
-  clients: { minutes: 45, needs, files: ['test/{clients,grpc-clients}/**/*'] },
+  'java-r-to-z': { minutes: 25, needs, files: ['test/java/*'] },
+  'java-folders': { minutes: 30, needs, files: ['test/java/**/*'] },
+  clients: { minutes: 20, needs, files: ['test/{clients,grpc-clients}/**/*'] },
   chaos: { minutes: 20, needs, parts: 3, files: ['test/chaos/chaos'] },
   'chaos-dledger': { minutes: 20, needs, files: ['test/chaos/dledger'] },
   'chaos-others': { minutes: 20, needs, files: ['test/chaos/**/*'] },
   'api-a-to-c': { minutes: 25, ...onKubernetes, files: [`${API}/[a-c]*`] },
-  'api-d-to-z': { minutes: 25, ...onKubernetes, files: [`${API}/**/*`] },
+  'api-d-to-z': { minutes: 15, ...onKubernetes, files: [`${API}/**/*`] },
   'crash-points': {
-    minutes: 35,
+    minutes: 20,
     needs,
     parts: 3,
     files: ['test/kubernetes/campaigns/crash-points'],
   },
-  'generated-specs': { minutes: 50, needs, files: ['test/kubernetes/campaigns/generated-specs'] },
-  campaigns: { minutes: 35, needs, files: ['test/kubernetes/campaigns/**/*'] },
-  gitops: { minutes: 10, ...onKubernetes, files: ['test/gitops/**/*'] },
-  'nodes-a-to-c': { minutes: 40, ...onKubernetes, files: [`${NODES}/[a-c]*`] },
-  'nodes-d-to-o': { minutes: 25, ...onKubernetes, files: [`${NODES}/[d-o]*`] },
-  'nodes-p-to-r': { minutes: 30, ...onKubernetes, files: [`${NODES}/[p-r]*`] },
-  'nodes-s-to-z': { minutes: 35, ...onKubernetes, files: [`${NODES}/**/*`] },
+  'generated-specs': { minutes: 35, needs, files: ['test/kubernetes/campaigns/generated-specs'] },
+  campaigns: { minutes: 25, needs, files: ['test/kubernetes/campaigns/**/*'] },
+  gitops: { minutes: 5, ...onKubernetes, files: ['test/gitops/**/*'] },
+  'nodes-a-to-c': { minutes: 20, ...onKubernetes, files: [`${NODES}/[a-c]*`] },
+  'nodes-d-to-o': { minutes: 15, ...onKubernetes, files: [`${NODES}/[d-o]*`] },
+  'nodes-p-to-r': { minutes: 15, ...onKubernetes, files: [`${NODES}/[p-r]*`] },
+  'nodes-s-to-z': { minutes: 30, ...onKubernetes, files: [`${NODES}/**/*`] },
   architecture: { minutes: 25, needs, files: ['test/**/*'] },
   units: { minutes: 25, needs: ['install-s3'], files: ['**/*'] },
   fuzz: {

@@ -24,3 +24,17 @@ test('a start keeps the messages of its queue on the wheel, also beyond the conf
   Array.from(index.removeLost());
   expect({ removed, next: index.next }).toEqual({ removed: [200], next: 1 });
 });
+
+test.each([
+  { maxOffset: 200, needed: Number.POSITIVE_INFINITY },
+  { maxOffset: 201, needed: 5000 },
+])('messages that the queue no longer has keep no log: %j', ({ maxOffset, needed }) => {
+  const logOffsetOf = (offset: number) => (offset < 200 ? -1 : 5000);
+  const queue = { minOffset: 200, maxOffset, logOffsetOf, isDamaged: () => false };
+  const index = new TimerIndex({
+    store: { confirmOffset: 0, topic: () => ({ queue: () => queue }) },
+    timerLog: { start: 0, end: 0, parts: () => [] },
+    delivered: () => ({ readMs: 0, untilMs: 0 }),
+  } as unknown as TimerIndexParts);
+  expect(index.neededFrom()).toBe(needed);
+});

@@ -101,7 +101,9 @@ export class TimerIndex {
       if (++parts === SEARCHED_AT_ONCE) return part.at(-1)?.[1].logOffset ?? 0;
     }
     if (timerLog.isDamaged) return 0;
-    const { next, queue } = this;
+    const { queue } = this;
+    // A replica that has copied its log anew may lack the messages at `next`.
+    const next = Math.max(this.next, queue.minOffset);
     return next < queue.maxOffset ? queue.logOffsetOf(next) : Number.POSITIVE_INFINITY;
   }
 

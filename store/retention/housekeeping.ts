@@ -22,15 +22,16 @@ export class Housekeeping {
   readonly retention: Retention;
   readonly #cleaning: Timer;
   #probe: Timer | undefined;
+  #recheck: Timer | undefined;
 
   /** `keepFrom` returns the offset from which the log must be kept. */
   constructor(parts: HousekeepingParts, keepFrom: () => number) {
-    const { guard, options, runtime } = parts;
+    const { options, runtime } = parts;
     const { clock, log: logger } = runtime;
     this.#parts = parts;
     this.#clock = clock;
     this.retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
-    guard.check();
+    this.#checkDisks();
     this.#keepCached();
     this.#cleaning = clock.every(options.cleanIntervalMs, () => {
       parts.expiry.save();
@@ -43,11 +44,27 @@ export class Housekeeping {
     this.#parts.log.trim();
     this.#parts.memory.pages.trim();
     try {
-      this.#parts.guard.check();
+      this.#checkDisks();
       this.retention.run(isRequested);
     } catch (error) {
       this.onFailure(requireDiskError(error));
     }
+  }
+
+  /** Checks a full disk again soon, so that refusals do not last until the next cleaning. */
+  #checkDisks(): void {
+    const { guard } = this.#parts;
+    guard.check();
+    if (!guard.isFull) return;
+    this.#recheck ??= this.#clock.after(PROBE_INTERVAL_MS, () => {
+      this.#recheck = undefined;
+      try {
+        // After a failed write, the probe does the checks.
+        if (this.#probe === undefined) this.#checkDisks();
+      } catch (error) {
+        this.onFailure(requireDiskError(error));
+      }
+    });
   }
 
   onFailure(error: DiskError): void {
@@ -63,6 +80,7 @@ export class Housekeeping {
   stop(): void {
     this.#cleaning.cancel();
     this.#probe?.cancel();
+    this.#recheck?.cancel();
     this.retention.stop();
     this.#parts.expiry.save();
   }

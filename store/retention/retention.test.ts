@@ -285,3 +285,14 @@ describe('a failed removal', () => {
     expect(driven.store.queuesOf('orders')[0]).toMatchObject({ minOffset: 24, maxOffset: 32 });
   });
 });
+
+test('refusals end a second after a full disk has space again, without a cleaning', async () => {
+  const driven = new DrivenStore(base);
+  await driven.open();
+  driven.host.diskFaults.full = true;
+  await driven.pass(base.cleanIntervalMs + 2500);
+  expect(driven.store.isFull).toBe(true);
+  driven.host.diskFaults.full = false;
+  await driven.pass(1000);
+  expect(driven.store.isFull).toBe(false);
+});

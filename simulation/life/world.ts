@@ -17,6 +17,11 @@ const SERVICE_MS = 3000;
 const MORE_TIME = { sentence: 'Brokers are late again and again: they get more time', ms: 8400 };
 /** A client that waits for the former master needs this long to send these to the next one. */
 const CLIENT_MS = 1200;
+/**
+ * A new DLedger leader that is cut off keeps its term for five election timeouts. If it still has a
+ * follower, a client behind the load balancer stays with that follower until both have given up.
+ */
+const MINORITY_MS = 3000;
 /** More than can be on their way when a fault begins. */
 const SERVED_MESSAGES = 3;
 /** After this time a slave has the tables of a master without a journal. */
@@ -111,8 +116,10 @@ export class World {
   };
 
   get serviceMs(): number {
-    const { sentences } = this.cluster.simulation.history;
-    return SERVICE_MS + CLIENT_MS + (sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0);
+    const { modeName, simulation, size } = this.cluster;
+    const hasMinority = modeName === 'dledger' && size > 3 && this.models.has('group address');
+    const controllersMs = simulation.history.sentences.has(MORE_TIME.sentence) ? MORE_TIME.ms : 0;
+    return SERVICE_MS + CLIENT_MS + controllersMs + (hasMinority ? MINORITY_MS : 0);
   }
 
   /** The same after a fault of the master, if the mode replaces it. */

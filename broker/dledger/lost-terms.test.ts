@@ -45,8 +45,8 @@ const cases = Array.from({ length: byForm({ quick: 1, gate: 2, long: 10 }) }).fl
   situations.map((situation) => ({ ...situation, seed: firstSeed + index })),
 );
 
-test.each(cases)('$damage, and the third broker returns $third: $seed', async (situation) => {
-  const { awayMs, damage, seed, third } = situation;
+/** The broker `damaged` leads the second term, which begins at `start`. Its predecessor is down. */
+async function writeTwoTerms(seed: number) {
   const cluster = new DledgerCluster(seed, 3);
   const { simulation } = cluster;
   cluster.size = 3;
@@ -70,7 +70,13 @@ test.each(cases)('$damage, and the third broker returns $third: $seed', async (s
   const damaged = cluster.master;
   for (const body of LATER) expect(await send(body)).toBeTruthy();
   await simulation.run(3000);
+  return { cluster, connect, damaged, former, others, start };
+}
 
+test.each(cases)('$damage, and the third broker returns $third: $seed', async (situation) => {
+  const { awayMs, damage, seed, third } = situation;
+  const { cluster, connect, damaged, former, others, start } = await writeTwoTerms(seed);
+  const { simulation } = cluster;
   const path = cluster.brokerOn(damaged)?.store.rawLog.pathOf(0) ?? '';
   const end = cluster.endOf(damaged);
   for (const host of others) await cluster.stop(host);

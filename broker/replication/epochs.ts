@@ -54,16 +54,18 @@ export class Epochs {
    * If damage hides the start of a term and `mayGuess` is false, no epoch is known afterwards.
    */
   adoptTerms(store: LogStore, mayGuess = true): Terms {
-    const { rawLog } = store;
-    const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
-    const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);
-    const isSaved = isSame || (noted !== undefined && rawLog.endsInDamage);
-    if (store.facts().wasOurs && isSaved) return { terms: [], hidden: [] };
-    const found = rawLog.findTerms();
+    if (store.facts().wasOurs && this.#hasLastTermOf(store)) return { terms: [], hidden: [] };
+    const found = store.rawLog.findTerms();
     const terms = mayGuess || found.hidden.length === 0 ? found.terms : [];
     const entries = terms.map(({ term, start }) => ({ epoch: term, start }));
     if (format(entries) !== format(this.all)) this.#save(entries);
     return found;
+  }
+
+  #hasLastTermOf({ rawLog }: LogStore): boolean {
+    const noted = this.at(rawLog.lastRecord() ?? 0)?.epoch;
+    const isSame = noted === (rawLog.lastEntry()?.term ?? PLAIN_EPOCH);
+    return isSame || (noted !== undefined && rawLog.endsInDamage);
   }
 
   /**

@@ -53,7 +53,7 @@ export class DledgerElections implements Elections {
   /** Whether the config file says `SLAVE`. This is a copy, because elections change `brokerRole`. */
   readonly #wasSlave: boolean;
   /** Damage that may hide the start of a term. The broker has no epochs until the repair has ended. */
-  #hidden: Terms['hidden'] = [];
+  #hiddenRanges: Terms['hidden'] = [];
   #isStarted = false;
   /** Until this time, this broker becomes the master only if no other broker does. */
   #standsBackUntilMs = Number.NEGATIVE_INFINITY;
@@ -97,7 +97,7 @@ export class DledgerElections implements Elections {
 
   /** Whether damage hides the end or the terms of the log. The broker then takes no role. */
   get #awaitsRepair(): boolean {
-    return this.#hidden.length > 0 || this.#replication.store.damagedTail.isOpen;
+    return this.#hiddenRanges.length > 0 || this.#replication.store.damagedTail.isOpen;
   }
 
   get #hasHeardAll(): boolean {
@@ -168,7 +168,7 @@ export class DledgerElections implements Elections {
     // A guessed start of a term could make another broker cut the only good copy of a record.
     const mayGuess = false;
     const { hidden, terms } = epochs.adoptTerms(store, mayGuess);
-    this.#hidden = hidden;
+    this.#hiddenRanges = hidden;
     const vote = this.#file.load(terms.at(-1)?.term ?? this.#position.lastTerm);
     // The store is new. It may replace a lost one, so assume that records are missing.
     if (vote.isBehind === true) state.noteLack('lost');
@@ -216,16 +216,16 @@ export class DledgerElections implements Elections {
   /** Reads the terms again when the damage that hid them is repaired, or no broker has a copy. */
   #adoptRepairedTerms(): void {
     const { epochs, state, store } = this.#replication;
-    if (this.#hidden.some(({ from, end }) => store.rawLog.request(from, end - from))) return;
+    if (this.#hiddenRanges.some(({ from, end }) => store.rawLog.request(from, end - from))) return;
     // With a hidden term, this broker could vote for a log that lacks the records of that term.
-    if (this.#hidden.some(({ from, end }) => store.rawLog.findDamage(from, end))) {
+    if (this.#hiddenRanges.some(({ from, end }) => store.rawLog.findDamage(from, end))) {
       state.noteLack('lost');
     }
-    if (findDiskError(() => epochs.adoptTerms(store)) === undefined) this.#hidden = [];
+    if (findDiskError(() => epochs.adoptTerms(store)) === undefined) this.#hiddenRanges = [];
   }
 
   #tick(): void {
-    if (this.#hidden.length > 0) this.#adoptRepairedTerms();
+    if (this.#hiddenRanges.length > 0) this.#adoptRepairedTerms();
     this.#installTicks = this.#replication.journal().isInstalled ? 0 : this.#installTicks + 1;
     this.#run(() => this.#raft.tick());
     const needs =

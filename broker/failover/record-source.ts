@@ -21,6 +21,7 @@ export function recordSource(
   const answersMax = elections.term === undefined ? Number.POSITIVE_INFINITY : 2;
   return async (wanted) => {
     for (let attempts = 0; !isStopped(); await sleep(runtime.clock, RETRY_MS)) {
+      // Read this before asking: a member that is heard meanwhile has not been asked yet.
       const { awaitsMembers = false } = elections;
       const result = await askAll(replication, wanted);
       if (Buffer.isBuffer(result)) return result;

@@ -16,6 +16,8 @@ import { Stream, type StreamOwner } from './stream.ts';
 export interface HttpOwner extends StreamOwner {
   /** Called if the answer is ready before the body has ended. Returning true delays the answer. */
   ignoreBody(stream: HttpStream): boolean;
+  /** Returns true if the owner itself refuses the late request, with the answer that is already encoded. */
+  takesLate?(stream: HttpStream): boolean;
   sendHead(stream: HttpStream, status: number, headers: ResponseHeaders, bytes?: number): void;
 }
 
@@ -99,6 +101,7 @@ export class HttpStream extends Stream implements HttpCall {
   }
 
   override refuseAsLate(): void {
+    if (this.#owner.takesLate?.(this) === true) return;
     const { headers = {}, body = '' } = this.#service.lateAnswer ?? {};
     this.answer(429, headers, body);
   }

@@ -36,7 +36,7 @@ function serve(runtime: Runtime) {
     headerNames: [],
     lateAnswer: { headers: {}, body: 'late', suits: (_, target) => target === '/send' },
     open: (call) => ({
-      bytesMax: 100,
+      bytesMax: 10_000,
       onBody(body) {
         work(body);
         call.answer(200, {}, 'ok');
@@ -127,4 +127,61 @@ test('a refusal by HTTP/1 skips the body, and leaves the connection open', () =>
     };
     expect([await post(), await post()]).toEqual(['429 late', '200 ok']);
     expect([counts.served, counts.refused]).toEqual([8, 1]);
+  }));
+
+/** Each new connection has waited for `waits.ms` when it reaches the server. */
+async function serveHttp1(runtime: Runtime) {
+  const { server, counts } = serve(runtime);
+  const waits = { ms: 0 };
+  await runtime.network.listen({ host: '0.0.0.0', port: 80 }, (one) =>
+    server.acceptHttp1(one, one.remote, undefined, waits.ms),
+  );
+  const connect = () => ApiClient.connect(runtime, { host: '127.0.0.1', port: 80 });
+  return { server, counts, waits, connect };
+}
+
+const requestOf = (body: string) =>
+  `POST /send HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+const statusOf = async (client: ApiClient, body = '0') =>
+  (await client.exchange(requestOf(body))).status;
+
+test('in a flood of connections, a first send yields to connected clients, and its retry is served', () =>
+  simulated(1, async (runtime) => {
+    const { counts, waits, connect } = await serveHttp1(runtime);
+    const connected = await connect();
+    for (let count = 0; count < 3; count++) expect(await statusOf(connected)).toBe(200);
+    waits.ms = 1500;
+    const late = await connect();
+    expect([await statusOf(late), await statusOf(late)]).toEqual([429, 200]);
+    // A gap in the backlog does not end the flood: a client may have tried to connect before.
+    waits.ms = 0;
+    expect(await statusOf(await connect())).toBe(429);
+    await sleep(runtime.clock, 6000);
+    expect(await statusOf(await connect())).toBe(200);
+    expect([counts.served, counts.refused]).toEqual([5, 2]);
+  }));
+
+test('if each send has its own connection, those that wait are served, and those that left are not', () =>
+  simulated(1, async (runtime) => {
+    const { server, counts, waits, connect } = await serveHttp1(runtime);
+    waits.ms = 2000;
+    for (let count = 0; count < 5; count++) {
+      const [gone, patient] = [await connect(), await connect()];
+      gone.write(requestOf('0'));
+      await sleep(runtime.clock, 10);
+      gone.close();
+      expect(await statusOf(patient)).toBe(200);
+    }
+    expect([counts.served, counts.refused, server.counts.openCalls]).toEqual([5, 0, 0]);
+  }));
+
+test('large sends by HTTP/1 that have waited too long are refused, and keep their connections', () =>
+  simulated(1, async (runtime) => {
+    const { server, counts, connect } = await serveHttp1(runtime);
+    const clients = await Promise.all(Array.from({ length: 40 }, connect));
+    const statuses = await Promise.all(clients.map((one) => statusOf(one, '150'.padEnd(5000))));
+    expect(new Set(statuses)).toEqual(new Set([200, 429]));
+    expect(statuses.filter((status) => status === 200)).toHaveLength(counts.served);
+    for (const client of clients) expect(await statusOf(client)).toBe(200);
+    expect(server.counts.openCalls).toBe(0);
   }));

@@ -22,6 +22,13 @@ const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 export const CHEAP_BYTES_MAX = 4096;
 const EMPTY_MESSAGE = Buffer.alloc(MESSAGE_HEAD_BYTES);
 
+interface ReceiverParts {
+  readonly clock: Clock;
+  readonly overload: Overload;
+  /** While this is true, large requests wait, so that turns are short and new connections get in. */
+  readonly isAccepting?: (() => boolean) | undefined;
+}
+
 export class Receiver {
   readonly #messageBytesMax: number;
   readonly #budget: Budget;
@@ -35,7 +42,7 @@ export class Receiver {
   readonly #holders = new Holders<Stream>(({ input }) => sizeOf(input));
 
   constructor(
-    { clock, overload }: { readonly clock: Clock; readonly overload: Overload },
+    { clock, overload, isAccepting }: ReceiverParts,
     messageBytesMax: number,
     budget: Budget,
     onEvicted: (remote: Address) => void,
@@ -44,13 +51,14 @@ export class Receiver {
     this.#messageBytesMax = messageBytesMax;
     this.#budget = budget;
     this.#overload = overload;
-    this.#largeTurns = new DueWork(clock, (stream) => {
+    const serveLarge = (stream: Stream): void => {
       if (stream.request === undefined) return;
       if (stream.mayBeLate && overload.refuses(stream.queuedMs)) {
         this.release(stream);
         stream.refuseAsLate();
       } else this.#handle(stream, stream.request, stream.requestStart);
-    });
+    };
+    this.#largeTurns = new DueWork(clock, serveLarge, 0, isAccepting);
     this.#gzipTurns = new GzipTurns(clock, (stream) => {
       const { request, requestStart, isOpen } = stream;
       return isOpen && request ? this.#decompress(stream, contentAt(request, requestStart)) : 0;

@@ -23,6 +23,8 @@ import { CallTurns } from './call-turns.ts';
 import { HeaderNames } from './header-names.ts';
 import type { HttpService } from './http-call.ts';
 import { FieldNames } from './http1/field-names.ts';
+import { FirstSends } from './http1/first-sends.ts';
+import { PacedRefusals } from './http1/paced-refusals.ts';
 import { type Http1Parts, Http1Session } from './http1/session.ts';
 import { UnreadInput } from './http1/unread-input.ts';
 import { encodeLateAnswers } from './late-answers.ts';
@@ -85,7 +87,7 @@ export class GrpcServer {
   #isClosed = false;
 
   constructor(
-    runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log'>,
+    runtime: Pick<Runtime, 'clock' | 'internalErrors' | 'log' | 'network'>,
     options: GrpcServerOptions,
   ) {
     const { http, messageBytesMax, idleMs } = options;
@@ -99,7 +101,7 @@ export class GrpcServer {
       http,
       names: new HeaderNames(options.metadataNames, http && [...http.headerNames, 'expect']),
       receiver: new Receiver(
-        { clock: runtime.clock, overload },
+        { clock: runtime.clock, overload, isAccepting: runtime.network.isAccepting },
         messageBytesMax,
         { freeBytes },
         (remote) => options.onDropped?.('grpcRequests', remote),
@@ -122,6 +124,8 @@ export class GrpcServer {
       http,
       fieldNames: new FieldNames(http.headerNames),
       unreadInput: new UnreadInput(freeBytes * UNREAD_SHARE),
+      firstSends: new FirstSends(overload),
+      refusals: new PacedRefusals(runtime.clock),
       onInputLost: (remote) => options.onDropped?.('grpcRequests', remote),
     };
     this.#limit = new ConnectionLimit(options.connectionsMax ?? 20_000, options.tlsConnectionsMax);
@@ -142,12 +146,17 @@ export class GrpcServer {
     return this.#add(connection, tls, make);
   }
 
-  /** Like `accept`, for a connection that begins with a request of HTTP/1. */
-  acceptHttp1(connection: Connection, remote: Address, tls?: TlsPeer): ConnectionEvents {
+  /** Like `accept`, for a connection that begins with a request of HTTP/1, which may have waited. */
+  acceptHttp1(
+    connection: Connection,
+    remote: Address,
+    tls?: TlsPeer,
+    waitedMs = 0,
+  ): ConnectionEvents {
     const parts = this.#http1Parts;
     assert(parts !== undefined, 'a service for plain HTTP');
     const make = (owner: SessionOwner) =>
-      new Http1Session(parts, connection, { remote, tls }, owner);
+      new Http1Session(parts, connection, { remote, tls, waitedMs }, owner);
     return this.#add(connection, tls, make);
   }
 

@@ -269,7 +269,7 @@ async function listen({ runtime, config, relay, grpc, limits, shares, overload }
       dispatcher: relay,
       shares,
       overload,
-      http2: (...accepted) => grpc.accept(...accepted),
+      http2: (connection, remote, tls) => grpc.accept(connection, remote, tls),
       http1: (...accepted) => grpc.acceptHttp1(...accepted),
     },
   );

@@ -31,11 +31,15 @@ const TLS_ONLY_JSON = `${JSON.stringify({ code: 'BAD_REQUEST', message: `${TLS_O
 const TLS_ONLY_RESPONSE = `HTTP/1.1 400 \r\ncontent-type: application/json\r\nconnection: close\r\ncontent-length: ${TLS_ONLY_JSON.length}\r\n\r\n${TLS_ONLY_JSON}`;
 const NOTHING = Buffer.alloc(0);
 
-/** Takes over a connection. The returned callbacks get all its bytes, from the first one on. */
+/**
+ * Takes over a connection. The returned callbacks get all its bytes, from the first one on. `waitedMs` is
+ * how long the connection may have waited for the server, to be accepted and for its handshake.
+ */
 export type HttpAcceptor = (
   connection: Connection,
   remote: Address,
   tls: TlsPeer | undefined,
+  waitedMs: number,
 ) => ConnectionEvents;
 
 export interface AcceptedParts {
@@ -60,11 +64,13 @@ export class AcceptedConnection implements ConnectionEvents {
   #connection: Connection;
   #buffered: Buffer = NOTHING;
   #deadline: Timer | undefined;
+  #waitedMs: number;
 
   constructor(connection: Connection, channel: ServerConnection, parts: AcceptedParts) {
     this.#connection = connection;
     this.#channel = channel;
     this.#parts = parts;
+    this.#waitedMs = connection.backlogMs ?? 0;
   }
 
   onData(bytes: Buffer): void {
@@ -146,6 +152,7 @@ export class AcceptedConnection implements ConnectionEvents {
       clock,
       limits: tlsLimits,
       offersHttp2: this.#parts.http2 !== undefined,
+      onWaited: (ms) => (this.#waitedMs += ms),
       onFailed: (reason) => this.#fail(reason),
       onSecure: (connection, peer) => {
         this.#endWaiting();
@@ -182,7 +189,8 @@ export class AcceptedConnection implements ConnectionEvents {
       return;
     }
     this.#parts.release(this.#channel);
-    const events = accept(this.#connection, this.#channel.remote, this.#channel.tls);
+    const { remote, tls } = this.#channel;
+    const events = accept(this.#connection, remote, tls, this.#waitedMs);
     this.#connection.handTo(events);
     events.onData(bytes);
   }

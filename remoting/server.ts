@@ -31,6 +31,7 @@ import {
   type Overload,
   type Runtime,
   SampledWarning,
+  SUSPECT_MS,
 } from '../runtime/mod.ts';
 import {
   AcceptedConnection,
@@ -268,8 +269,10 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     client.account = shares?.newcomers;
     if (shares?.isShared) this.#runtime.network.noteShortTurns?.();
     this.#count(client, false);
+    // With fair shares turns are short, so a pause is needed only to show whether a backlog ends.
+    const needsPause = shares?.isShared !== true || (connection.backlogMs ?? 0) > SUSPECT_MS;
     // A full server reads from new connections at once, to find the silent ones and close them.
-    if (this.#connectionLimit.hasRoom && shares?.isShared !== true) this.#bursts?.add(connection);
+    if (this.#connectionLimit.hasRoom && needsPause) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();
     this.counts.connectionsAccepted++;
     this.#connections.add(client);

@@ -42,6 +42,8 @@ export interface Handshake {
   /** Whether ALPN offers `h2`, which gRPC needs, and `http/1.1`. If false, ALPN is not used. */
   readonly offersHttp2: boolean;
   readonly onSecure: (connection: Connection, peer: TlsPeer) => ConnectionEvents;
+  /** Called with the time that a step of the handshake has waited for its turn. */
+  readonly onWaited?: (ms: number) => void;
   /** Called at most once, and not after `onSecure`. */
   readonly onFailed: (reason: string) => void;
 }
@@ -57,7 +59,7 @@ export function serveTls(
   const beginOnDuplex = (first: Buffer): void => {
     const duplex = new ConnectionDuplex(connection);
     connection.handTo(duplex.events);
-    const paced = turns?.pace(connection, duplex.events);
+    const paced = turns?.pace(connection, duplex.events, handshake.onWaited);
     shakeHands(duplex, tls, handshake, (isSecure) => {
       if (isSecure) paced?.end();
     });
@@ -70,7 +72,10 @@ export function serveTls(
   };
   const onClose = (): void => handshake.onFailed(`${FAILED}: ${ENDED}`);
   if (turns === undefined || connection.releaseSocket === undefined) begin(bytes);
-  else turns.pace(connection, { onData: begin, onDrain() {}, onClose }).onData(bytes);
+  else
+    turns
+      .pace(connection, { onData: begin, onDrain() {}, onClose }, handshake.onWaited)
+      .onData(bytes);
 }
 
 function shakeHands(

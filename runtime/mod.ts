@@ -37,7 +37,14 @@ export { DueSteps, DueWork } from './limits/due-work.ts';
 export { FairShares, type TimeAccount } from './limits/fair-shares.ts';
 export { Holders } from './limits/holders.ts';
 export { Lanes } from './limits/lanes.ts';
-export { type InputSource, InputWait, OVERLOAD_REASON, Overload } from './limits/overload.ts';
+export {
+  type InputSource,
+  InputWait,
+  OVERLOAD_REASON,
+  Overload,
+  SUSPECT_MS,
+  WAIT_MS_MAX,
+} from './limits/overload.ts';
 export { Shares } from './limits/shares.ts';
 export type { Facts, Log } from './log.ts';
 export { andThen, awaiting } from './maybe-promise.ts';

@@ -32,6 +32,8 @@ export interface Connection {
   readonly local: Address;
   readonly remote: Address;
   readonly unsentBytes: number;
+  /** For how long others had been waiting to be accepted, without a gap, when this one was accepted. */
+  readonly backlogMs?: number;
   /**
    * Replaces the callbacks with `events`. This lets a first owner detect the protocol and pass the
    * connection to a second owner, which is then called directly.

@@ -19,8 +19,15 @@ export interface Door {
   readonly port: 'broker' | 'remoting' | 'grpc';
   /** The load opens connections up to this number, whenever the others have no room. */
   readonly connectionsMax: number;
-  /** Whether a request fails at once, unsent, if no connection is free. */
+  /**
+   * Whether a connection carries one request at a time. A request then fails at once, unsent, if it
+   * can get no connection, and the client closes a connection whose answer is late.
+   */
   readonly isPool?: boolean;
+  /** Whether the client closes a connection after its first answer. */
+  readonly isUsedOnce?: boolean;
+  /** The messages of a request, if more than one. */
+  readonly batchSize?: number;
   talk(): Talk;
 }
 
@@ -127,23 +134,25 @@ function http2(headers: Record<string, string>, body: Buffer, success: Buffer): 
   };
 }
 
-const POST = Buffer.concat([
-  Buffer.from(`POST ${PATH} HTTP/1.1\r\nHost: proxy\r\nContent-Length: ${BODY.length}\r\n\r\n`),
-  BODY,
-]);
-const LINE_FEED = 0x0a;
+const [LINE_FEED, CLOSING_BRACE] = [0x0a, 0x7d];
+const BATCH_SIZE = 32;
+const BATCH = JSON.stringify({ messages: Array(BATCH_SIZE).fill({ body: BODY.toString() }) });
 
-/** Each answer comes in one piece, and its body ends with a line feed. */
-function http1(): Talk {
-  let answered = 0;
-  return {
-    room: (open) => 1 - open,
-    encode: () => POST,
-    read(bytes, onAnswer) {
-      if (bytes.at(-1) !== LINE_FEED) return 0;
-      onAnswer(answered++, bytes.toString('latin1', 9, 12) === '200');
-      return bytes.length;
-    },
+/** Each answer ends with a line of JSON. */
+function http1(path: string, body: string): () => Talk {
+  const head = `POST ${path} HTTP/1.1\r\nHost: proxy\r\nContent-Length: ${body.length}\r\n\r\n`;
+  const request = Buffer.from(head + body);
+  return () => {
+    let answered = 0;
+    return {
+      room: (open) => 1 - open,
+      encode: () => request,
+      read(bytes, onAnswer) {
+        if (bytes.at(-1) !== LINE_FEED || bytes.at(-2) !== CLOSING_BRACE) return 0;
+        onAnswer(answered++, bytes.toString('latin1', 9, 12) === '200');
+        return bytes.length;
+      },
+    };
   };
 }
 
@@ -154,11 +163,25 @@ const GRPC_HEADERS = {
   'grpc-timeout': '3S',
 };
 const ofProxy = { server: 'proxy', port: 'grpc', connectionsMax: CONNECTIONS } as const;
+/** Like Go's and Node's clients, it opens a connection whenever none is free, while it has files. */
+const singleByHttp1 = {
+  ...ofProxy,
+  connectionsMax: 8000,
+  isPool: true,
+  talk: http1(PATH, BODY.toString()),
+};
 
 export const doors: Readonly<Record<string, Door>> = {
   'broker, remoting': { ...ofProxy, server: 'broker', port: 'broker', talk: remoting },
   'proxy, remoting': { ...ofProxy, port: 'remoting', talk: remoting },
   'proxy, gRPC': { ...ofProxy, talk: http2(GRPC_HEADERS, grpcSend(BODY), field(1, 20_000)) },
   'proxy, HTTP/2': { ...ofProxy, talk: http2({ ':path': PATH }, BODY, Buffer.from('"messageId"')) },
-  'proxy, HTTP/1': { ...ofProxy, connectionsMax: 4000, isPool: true, talk: http1 },
+  'proxy, HTTP/1, a pool of 1,000': { ...singleByHttp1, connectionsMax: 1000 },
+  'proxy, HTTP/1, no pool limit': singleByHttp1,
+  'proxy, HTTP/1, a connection for each send': { ...singleByHttp1, isUsedOnce: true },
+  'proxy, HTTP/1, batches of 32': {
+    ...singleByHttp1,
+    batchSize: BATCH_SIZE,
+    talk: http1(`/v1/topics/${TOPIC}/batches`, BATCH),
+  },
 };

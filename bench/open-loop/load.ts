@@ -9,6 +9,7 @@ const TIMEOUT_MS = 3000;
 const WRITE_REQUESTS_MAX = 256;
 const UNSENT_BYTES_MAX = 1024 * 1024;
 const NEW_CONNECTIONS_A_STEP = 32;
+const SWEEP_MS = 20;
 
 export interface Outcomes {
   inTime: number;
@@ -28,12 +29,13 @@ export class Load implements Disposable {
   readonly #seconds: Outcomes[] = [];
   readonly #door: Door;
   readonly #port: number;
-  readonly #lines: Line[] = [];
+  readonly #lines = new Set<Line>();
   /** The lines that may have room, in the order of their turns. */
   readonly #ready = new Set<Line>();
   readonly #startMs = performance.now();
   #sent = 0;
-  #answered = 0;
+  #ended = 0;
+  #sweptMs = 0;
   #onAnswers = (): void => {};
 
   constructor(door: Door, port: number) {
@@ -54,7 +56,7 @@ export class Load implements Disposable {
 
   /** Keeps `count` requests in flight. */
   async runClosed(count: number, seconds: number): Promise<void> {
-    this.#onAnswers = () => this.#send(count - this.#sent + this.#answered, () => this.#nowMs);
+    this.#onAnswers = () => this.#send(count - this.#sent + this.#ended, () => this.#nowMs);
     for (; this.#nowMs < 1000 * seconds; await setTimeout(20)) this.#onAnswers();
     this.#onAnswers = () => {};
     await this.#settle(1000 * seconds);
@@ -71,6 +73,7 @@ export class Load implements Disposable {
       const due = Math.floor(rate * Math.min(nowMs / 1000, seconds));
       this.#send(due - this.#sent - dropped, () => dueMsOf(this.#sent + dropped));
       if (this.#door.isPool) dropped = due - this.#sent;
+      this.#giveUpLate();
       await setTimeout(2);
     }
     await this.#settle(1000 * seconds);
@@ -85,7 +88,26 @@ export class Load implements Disposable {
   }
 
   async #settle(endMs: number): Promise<void> {
-    while (this.#answered < this.#sent && this.#nowMs < endMs + TIMEOUT_MS) await setTimeout(20);
+    while (this.#ended < this.#sent && this.#nowMs < endMs + TIMEOUT_MS) {
+      await setTimeout(20);
+      this.#giveUpLate();
+    }
+  }
+
+  #giveUpLate(): void {
+    const nowMs = this.#nowMs;
+    if (!this.#door.isPool || nowMs - this.#sweptMs < SWEEP_MS) return;
+    this.#sweptMs = nowMs;
+    for (const line of this.#lines) {
+      if (line.openCount > 0 && nowMs - (line.dueMs.at(-1) ?? 0) > TIMEOUT_MS) this.#close(line);
+    }
+  }
+
+  #close(line: Line): void {
+    if (!this.#lines.delete(line)) return;
+    this.#ready.delete(line);
+    this.#ended += line.openCount;
+    line.socket.destroy();
   }
 
   #send(count: number, nextDueMs: () => number): void {
@@ -108,8 +130,8 @@ export class Load implements Disposable {
   }
 
   #connect(count: number): void {
-    const goal = Math.min(this.#lines.length + count, this.#door.connectionsMax);
-    while (this.#lines.length < goal) {
+    const goal = Math.min(this.#lines.size + count, this.#door.connectionsMax);
+    while (this.#lines.size < goal) {
       const socket = createConnection({ host: HOST, port: this.#port, noDelay: true });
       const line: Line = { socket, talk: this.#door.talk(), dueMs: [], openCount: 0 };
       const onAnswer = (index: number, isStored: boolean) => this.#count(line, index, isStored);
@@ -117,13 +139,14 @@ export class Load implements Disposable {
       socket.on('data', (chunk: Buffer) => {
         const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
         rest = bytes.subarray(line.talk.read(bytes, onAnswer));
-        this.#ready.add(line);
+        if (this.#door.isUsedOnce && line.openCount === 0) this.#close(line);
+        else this.#ready.add(line);
         this.#onAnswers();
       });
       socket.on('drain', () => this.#ready.add(line));
-      socket.on('error', (error) => console.error(error.message));
+      socket.on('error', () => undefined).on('close', () => this.#close(line));
       if (line.talk.opening !== undefined) socket.write(line.talk.opening);
-      this.#lines.push(line);
+      this.#lines.add(line);
       this.#ready.add(line);
     }
   }
@@ -131,7 +154,7 @@ export class Load implements Disposable {
   #count(line: Line, index: number, isStored: boolean): void {
     const dueMs = line.dueMs[index] ?? Number.NaN;
     line.openCount--;
-    this.#answered++;
+    this.#ended++;
     if (!(this.#nowMs - dueMs <= TIMEOUT_MS)) return;
     const outcomes = (this.#seconds[Math.floor(dueMs / 1000)] ??= { inTime: 0, refused: 0 });
     if (isStored) outcomes.inTime++;

@@ -90,7 +90,7 @@ async function measure(door: Door): Promise<string[]> {
   using load = new Load(door, PORTS[door.port]);
   await load.runOpen(rate, OPEN_SECONDS.end);
   await setTimeout(1000);
-  const stored = (await countStored(cluster.wire)) - before;
+  const stored = ((await countStored(cluster.wire)) - before) / (door.batchSize ?? 1);
   const seconds = OPEN_SECONDS.end - OPEN_SECONDS.first;
   const { inTime, refused } = load.outcomesOf(OPEN_SECONDS.first, OPEN_SECONDS.end);
   const percent = (part: number, all: number) => `${((100 * part) / all).toFixed(1)} %`;

@@ -4,13 +4,15 @@
  *
  * If a request is answered before its body has arrived, the connection is closed after the response.
  */
-import type {
-  Address,
-  Connection,
-  ConnectionEvents,
-  TimeAccount,
-  Timer,
-  TlsPeer,
+import {
+  type Address,
+  assert,
+  type Connection,
+  type ConnectionEvents,
+  type TimeAccount,
+  type Timer,
+  type TlsPeer,
+  WAIT_MS_MAX,
 } from '../../runtime/mod.ts';
 import type { ByteQueue } from '../byte-queue.ts';
 import type { Waiting } from '../call-turns.ts';
@@ -21,6 +23,8 @@ import { type SessionOwner, SWEEPS } from '../session.ts';
 import type { Stream } from '../stream.ts';
 import type { SharedParts } from '../streams.ts';
 import type { FieldNames } from './field-names.ts';
+import type { FirstSends } from './first-sends.ts';
+import type { PacedRefusals, Refused } from './paced-refusals.ts';
 import {
   HEAD_BYTES_MAX,
   type Http1Request,
@@ -35,6 +39,8 @@ import type { InputHolder, UnreadInput } from './unread-input.ts';
 const HEAD_SWEEPS_MAX = 1;
 /** A draining connection waits this long for a request that the client may have sent already. */
 const DRAIN_MS = 500;
+/** Longer than a reader is paused for accepts (`runtime/node/accept-turns.ts`). */
+const HANG_UP_MS = 150;
 const UNREADABLE: Http1Request = {
   head: { method: '', target: '', headers: new Map() },
   contentBytes: undefined,
@@ -46,11 +52,20 @@ export interface Http1Parts extends SharedParts {
   readonly http: HttpService;
   readonly fieldNames: FieldNames;
   readonly unreadInput: UnreadInput;
+  readonly firstSends: FirstSends;
+  readonly refusals: PacedRefusals;
   readonly onInputLost: (remote: Address) => void;
 }
 
+interface Origin {
+  readonly remote: Address;
+  readonly tls: TlsPeer | undefined;
+  /** How long the first request may have waited before the session began. */
+  readonly waitedMs: number;
+}
+
 export class Http1Session
-  implements ConnectionEvents, HttpOwner, InputHolder, RequestSink, Waiting
+  implements ConnectionEvents, HttpOwner, InputHolder, Refused, RequestSink, Waiting
 {
   readonly remote: Address;
   readonly tls: TlsPeer | undefined;
@@ -68,8 +83,9 @@ export class Http1Session
   #stream: HttpStream | undefined;
   /** A short body that arrived in one read. It is delivered during that read, so it needs no budget. */
   #shortBody: Buffer | undefined;
-  /** The refusal of a request that has waited too long. It is sent when the body has been skipped. */
-  #lateResponse: Buffer | undefined;
+  /** Whether the request has waited too long. It is refused when its body has been skipped. */
+  #isLate = false;
+  readonly #waitedMs: number;
   #isVersion10 = false;
   /** Whether to close after the current response, or after the next one if no request is open. */
   #isLast = false;
@@ -83,7 +99,7 @@ export class Http1Session
   constructor(
     parts: Http1Parts,
     connection: Connection,
-    { remote, tls }: { readonly remote: Address; readonly tls: TlsPeer | undefined },
+    { remote, tls, waitedMs }: Origin,
     owner: SessionOwner,
   ) {
     this.remote = remote;
@@ -92,8 +108,10 @@ export class Http1Session
     this.#parts = parts;
     this.#connection = connection;
     this.#owner = owner;
+    this.#waitedMs = waitedMs;
     this.#reader = new RequestReader(this, parts.fieldNames);
     this.#writer = new ResponseWriter(connection, parts, () => this.#onSent());
+    if (waitedMs > WAIT_MS_MAX) this.#awaitHangUp();
   }
 
   get unsentBytes(): number {
@@ -132,18 +150,19 @@ export class Http1Session
   onHead(request: Http1Request): void {
     const stream = this.#begin(request);
     this.#parts.turns.countCalls(1);
-    if (!this.#hasCalled) {
+    const isFirst = !this.#hasCalled;
+    if (isFirst) {
       this.#hasCalled = true;
       this.#owner.onFirstCall();
     }
     const expects = request.head.headers.get('expect')?.toLowerCase() === '100-continue';
-    if (stream.isOpen) this.#open(stream, expects);
+    if (stream.isOpen) this.#open(stream, expects, isFirst);
     if (expects && stream.isOpen && !request.isVersion10) this.#writer.invite();
   }
 
   onBody(buffer: Buffer, start: number, end: number): void {
     const stream = this.#stream;
-    if (stream === undefined || !stream.isOpen || this.#lateResponse !== undefined) return;
+    if (stream === undefined || !stream.isOpen || this.#isLate) return;
     const bytes = end - start;
     if (bytes !== stream.contentBytes || bytes > CHEAP_BYTES_MAX) {
       this.#parts.receiver.receiveBody(stream, buffer, start, end);
@@ -156,16 +175,26 @@ export class Http1Session
   onEnd(): void {
     const stream = this.#stream;
     const body = this.#shortBody;
-    const lateResponse = this.#lateResponse;
-    this.#shortBody = this.#lateResponse = undefined;
+    this.#shortBody = undefined;
     if (stream === undefined || !stream.isOpen) return;
     stream.hasRequestEnded = true;
-    if (lateResponse !== undefined) {
-      stream.isOpen = false;
-      stream.hasSentHeaders = true;
-      this.#writer.sendWhole(stream, lateResponse);
-    } else if (body === undefined) this.#parts.receiver.endBody(stream);
+    if (this.#isLate) this.#queueRefusal(stream);
+    else if (body === undefined) this.#parts.receiver.endBody(stream);
     else stream.reader?.onBody(body);
+  }
+
+  /** The encoded answer keeps the connection open, so it suits only a connection that stays. */
+  takesLate(stream: HttpStream): boolean {
+    if (this.#isLast || this.#isVersion10) return false;
+    this.#isLate = true;
+    if (stream.hasRequestEnded) this.#queueRefusal(stream);
+    return true;
+  }
+
+  sendRefusal(): void {
+    const [stream, response] = [this.#stream, this.#parts.lateAnswers?.http1];
+    assert(stream !== undefined && response !== undefined, 'a refused request');
+    this.#writer.sendWhole(stream, response);
   }
 
   onInputLost(): void {
@@ -303,11 +332,32 @@ export class Http1Session
     return stream;
   }
 
-  #open(stream: HttpStream, expectsInvitation: boolean): void {
-    const { overload, receiver, lateAnswers } = this.#parts;
-    if (!stream.mayBeLate || !overload.refuses(overload.turnStartMs)) receiver.openBody(stream);
-    else if (expectsInvitation || this.#isLast || this.#isVersion10) stream.refuseAsLate();
-    else this.#lateResponse = lateAnswers?.http1;
+  #open(stream: HttpStream, expectsInvitation: boolean, isFirst: boolean): void {
+    if (stream.mayBeLate && this.#refusesSend(isFirst)) {
+      // A client that is not invited may or may not send its body.
+      this.#isLast ||= expectsInvitation;
+      stream.refuseAsLate();
+    } else this.#parts.receiver.openBody(stream);
+  }
+
+  #refusesSend(isFirst: boolean): boolean {
+    const { overload, firstSends } = this.#parts;
+    if (overload.refuses(overload.turnStartMs)) return true;
+    if (isFirst) return firstSends.refuses(this.#waitedMs);
+    firstSends.noteLaterSend();
+    return false;
+  }
+
+  /** A client that has given up has closed the connection. That shows only in the read after its request. */
+  #awaitHangUp(): void {
+    this.#waitsForTurn = true;
+    this.#parts.clock.after(HANG_UP_MS, () => this.#parts.turns.wait(this));
+  }
+
+  #queueRefusal(stream: HttpStream): void {
+    stream.isOpen = false;
+    stream.hasSentHeaders = true;
+    this.#parts.refusals.add(this);
   }
 
   #refuse(status: RefusalStatus, reason: string): void {
@@ -342,6 +392,7 @@ export class Http1Session
   #forgetStream(): void {
     if (this.#stream !== undefined) this.#parts.counts.openCalls--;
     this.#stream = undefined;
+    this.#isLate = false;
   }
 
   #destroy(): void {
@@ -355,6 +406,7 @@ export class Http1Session
     this.#drainTimer?.cancel();
     this.#writer.discard();
     this.#parts.unreadInput.release(this);
+    this.#parts.refusals.delete(this);
     this.#forgetStream();
     if (stream === undefined) return;
     const wasOpen = stream.isOpen;

@@ -25,6 +25,7 @@ export interface PacedHandshake extends ConnectionEvents {
 }
 
 export class HandshakeTurns {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #due: DueWork<() => void>;
   #unpaced = 0;
 
@@ -36,6 +37,7 @@ export class HandshakeTurns {
   ) {
     const run = (step: () => void) =>
       shares?.isShared ? shares.run(shares.newcomers, step) : step();
+    this.#clock = clock;
     this.#due = new DueWork(clock, run, STEP_MS, isAccepting);
   }
 
@@ -50,17 +52,23 @@ export class HandshakeTurns {
   }
 
   /** Buffers the input of `connection`, and passes it to `tls` when the handshake may continue. */
-  pace(connection: Waiting, tls: ConnectionEvents): PacedHandshake {
+  pace(
+    connection: Waiting,
+    tls: ConnectionEvents,
+    onWaited?: (ms: number) => void,
+  ): PacedHandshake {
     const { host } = connection.remote;
     const unread: Buffer[] = [];
+    let queuedMs = 0;
     const step = (): void => {
       if (unread.length === 0) return;
+      onWaited?.(this.#clock.monotonicMs() - queuedMs);
       connection.resume();
       tls.onData(Buffer.concat(unread.splice(0)));
     };
     const paced: PacedHandshake = {
       onData: (bytes) => {
-        unread.push(Buffer.from(bytes));
+        if (unread.push(Buffer.from(bytes)) === 1) queuedMs = this.#clock.monotonicMs();
         connection.pause();
         this.#due.add(step, host);
       },

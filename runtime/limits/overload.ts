@@ -12,15 +12,19 @@
  * A server that has seen late input is *overloaded* for a while, and allows only a short wait. It serves
  * and refuses in turns, and a connection that it reads to the end in time is never refused.
  *
+ * A client of HTTP/1 opens a connection for each send that waits, so its queue is the listener's backlog.
+ * The proof is the same: new connections are not read until the backlog ends (`ConnectionBursts`). If it
+ * does not end, the first send of a new connection may be late (`grpc/http1/first-sends.ts`).
+ *
  * Only waits for the server's own thread count. Waits for a disk, a replica or a tenant's share do not.
  */
 import type { Clock } from '../clock.ts';
 import { READ_BYTES_MAX } from '../network.ts';
 
 /** Answers are held back when input has not ended for this time. */
-const SUSPECT_MS = 250;
+export const SUSPECT_MS = 250;
 /** RocketMQ's clients wait 3 s. The rest is for `SUSPECT_MS`, the turns after a proof, and the store. */
-const WAIT_MS_MAX = 1000;
+export const WAIT_MS_MAX = 1000;
 const OVERLOADED_WAIT_MS_MAX = 250;
 /** How long a server counts as overloaded. After `RENEWAL_MS`, one connection must prove it again. */
 const OVERLOADED_MS = 5000;

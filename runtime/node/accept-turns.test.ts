@@ -45,3 +45,23 @@ test('no connection is held while turns are short, for a single new one, or in a
   expect(acceptBacklog(100, 0.001).holds).toBe(0);
   expect(acceptBacklog(1, 50).holds).toBe(0);
 });
+
+test('a flood of connections that never ends leaves nine tenths of the time to connected clients', () => {
+  let [nowMs, servedMs, accepted] = [0, 0, 0];
+  const atEnd: (() => void)[] = [];
+  const turns = new AcceptTurns({ now: () => nowMs, endOfTurn: (run) => void atEnd.push(run) });
+  const busy = { isHeld: false, hold: (isHeld: boolean) => void (busy.isHeld = isHeld) };
+  for (; nowMs < 60_000; accepted++) {
+    if (!busy.isHeld) {
+      nowMs += 50;
+      servedMs += 50;
+      turns.noteInput(busy, 100);
+    }
+    nowMs += 0.2;
+    turns.noteAccepted();
+    for (const run of atEnd.splice(0)) run();
+  }
+  expect(servedMs / nowMs).toBeGreaterThan(0.9);
+  // One connection in each long turn would be 1,200.
+  expect(accepted).toBeGreaterThan(20_000);
+});

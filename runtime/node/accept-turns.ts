@@ -5,11 +5,16 @@
  * connections keep arriving, each long turn is followed by short turns. To keep these short, a
  * connection is paused after it has delivered input. The pause ends when the backlog is empty, or after
  * about the duration of the long turn.
+ *
+ * That is for a burst. A lasting flood of connections would take half of the time from the clients that
+ * are connected, so the pauses have a budget.
  */
 
 /** Minimum duration of a long turn. Shorter turns accept a full backlog in 1 or 2 s without help. */
 const LONG_MS = 2;
 const HOLD_MS = { min: 10, max: 100 };
+/** The pauses may take this share of the time. What they leave unused is saved, up to `savedMs`. */
+const BUDGET = { share: 1 / 16, savedMs: 1500 };
 /** A read this large is likely part of a large message, so its connection is not paused. */
 const LARGE_READ_BYTES = 32_768;
 
@@ -31,6 +36,8 @@ export class AcceptTurns {
   #hasAccepted = false;
   #turnStartMs = 0;
   #holdUntilMs = 0;
+  /** The budget is used up to this time. */
+  #usedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: TurnClock) {
     this.#clock = clock;
@@ -60,6 +67,7 @@ export class AcceptTurns {
   readonly #endTurn = (): void => {
     const nowMs = this.#clock.now();
     const turnMs = nowMs - this.#turnStartMs;
+    if (this.#state === 'accepting') this.#usedUntilMs += turnMs / BUDGET.share;
     this.#state = this.#hasAccepted ? this.#nextState(nowMs, turnMs) : 'idle';
     this.#hasAccepted = false;
     this.#turnStartMs = nowMs;
@@ -69,8 +77,10 @@ export class AcceptTurns {
 
   #nextState(nowMs: number, turnMs: number): 'watching' | 'serving' | 'accepting' {
     if (this.#state === 'accepting') return nowMs < this.#holdUntilMs ? 'accepting' : 'serving';
-    if (turnMs < LONG_MS) return 'watching';
-    this.#holdUntilMs = nowMs + Math.min(Math.max(turnMs, HOLD_MS.min), HOLD_MS.max);
+    this.#usedUntilMs = Math.max(this.#usedUntilMs, nowMs - BUDGET.savedMs / BUDGET.share);
+    const leftMs = (nowMs - this.#usedUntilMs) * BUDGET.share;
+    if (turnMs < LONG_MS || leftMs < HOLD_MS.min) return 'watching';
+    this.#holdUntilMs = nowMs + Math.min(Math.max(turnMs, HOLD_MS.min), HOLD_MS.max, leftMs);
     return this.#state === 'watching' ? 'serving' : 'accepting';
   }
 }

@@ -18,7 +18,8 @@ import {
   NetworkError,
 } from '../network.ts';
 import type { StreamConnection } from '../stream-connection.ts';
-import { AcceptTurns } from './accept-turns.ts';
+import { AcceptTurns, type TurnClock } from './accept-turns.ts';
+import { BacklogAge } from './backlog-age.ts';
 import { borrowedInput, readBorrowed } from './borrowed-input.ts';
 import { HostLookups } from './host-lookups.ts';
 import { findProxyAgent } from './https-proxy.ts';
@@ -29,6 +30,8 @@ import { SocketConnection } from './socket-connection.ts';
 const BACKLOG = 1024;
 
 const WARNING_MS = 10_000;
+
+const TURN_CLOCK: TurnClock = { now: () => performance.now(), endOfTurn: setImmediate };
 
 /** All runtimes of a thread share this object, because they share Node's lookup threads. */
 const lookups = new HostLookups(
@@ -51,7 +54,7 @@ const lookUpToDial: LookupFunction = (host, { all }, answer) => {
 };
 
 export function nodeNetwork(log: Log): Network {
-  const turns = new AcceptTurns({ now: () => performance.now(), endOfTurn: setImmediate });
+  const turns = new AcceptTurns(TURN_CLOCK);
   return {
     listen: (address, accept) => listen(address, accept, log, turns),
     dial: (address, events, timeoutMs) => dial(address, events, timeoutMs, turns),
@@ -77,12 +80,14 @@ function listen(
   log: Log,
   turns: AcceptTurns,
 ): Promise<Listener> {
+  const backlog = new BacklogAge(TURN_CLOCK);
   const server = createServer({ noDelay: true, pauseOnConnect: true }, (accepted) => {
     const socket = readBorrowed(accepted, (bytes) => {
       connection.input(bytes);
       turns.noteInput(connection, bytes.length);
     });
     const connection = new SocketConnection(socket, turns);
+    connection.backlogMs = backlog.noteAccepted();
     turns.noteAccepted();
     connection.start(accept(connection));
   });

@@ -6,6 +6,8 @@ import { StreamConnection } from '../stream-connection.ts';
 import { networkError } from './network-errors.ts';
 
 export class SocketConnection extends StreamConnection {
+  backlogMs = 0;
+
   readonly #socket: Socket;
   readonly #turns: ReleasedSocket['turns'];
   #isReleased = false;

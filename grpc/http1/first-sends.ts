@@ -1,0 +1,34 @@
+/**
+ * Decides about the first send of a connection. In a flood of connections its age is unknown: it may have
+ * waited in the backlog, or the client has tried to connect for seconds.
+ *
+ * Such a send is refused in favour of the clients that are connected, and its connection then joins them.
+ * But some clients open a connection for each send, and refusing all of those would leave nothing to
+ * serve. So each refusal needs one send on a reused connection.
+ */
+import type { Overload } from '../../runtime/mod.ts';
+
+const CREDIT_MAX = 4096;
+
+export class FirstSends {
+  readonly #overload: Overload;
+  #credit = 0;
+
+  constructor(overload: Overload) {
+    this.#overload = overload;
+  }
+
+  noteLaterSend(): void {
+    if (this.#credit < CREDIT_MAX) this.#credit++;
+  }
+
+  /** `waitedMs` is how long the connection may have waited for the server. Counts the refusal. */
+  refuses(waitedMs: number): boolean {
+    const overload = this.#overload;
+    if (this.#credit === 0 || !(overload.provesLate(waitedMs) || overload.isOverloaded))
+      return false;
+    this.#credit--;
+    overload.countRefusal();
+    return true;
+  }
+}

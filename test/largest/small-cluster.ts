@@ -1,4 +1,5 @@
 /** Real servers, each with the smallest memory that a shipped manifest gives it. Needs root. */
+import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, signed } from '../../protocol/mod.ts';
 import { Capped } from '../processes/capped.ts';
@@ -13,10 +14,19 @@ const MEMORY_MIB = {
   broker: 512,
   proxy: 512,
   dashboard: 512,
+  dledger: 512,
+  container: 512,
 };
 export type Role = keyof typeof MEMORY_MIB;
 
-export const PORTS = { nameserver: 9876, controller: 9878, broker: 10_911, proxy: 8080 };
+export const PORTS = {
+  nameserver: 9876,
+  controller: 9878,
+  broker: 10_911,
+  proxy: 8080,
+  dledger: 40_911,
+  container: 10_811,
+};
 export const OTHER_PORTS = { grpc: 8081, dashboard: 8082, management: 5557, replication: 10_912 };
 const BYSTANDER = 'bystander';
 const ADMIN = { accessKey: 'admin', secretKey: 'first-secret' };
@@ -41,25 +51,26 @@ export class SmallCluster implements AsyncDisposable {
   /** Starts a server after those that it needs, and gives it what a bystander asks for. */
   async start(role: Role): Promise<void> {
     if (role === 'proxy' || role === 'dashboard') await this.start('broker');
-    if (role === 'broker') await this.start('nameserver');
-    const options = Object.entries(this.#optionsOf(role)).map((pair) => pair.join('='));
-    const server = new Capped([role, ...options], { memoryMiB: MEMORY_MIB[role], openFiles: 4096 });
+    if (hasBroker(role)) await this.start('nameserver');
+    const command = [role === 'dledger' ? 'broker' : role, ...linesOf(this.#optionsOf(role))];
+    const server = new Capped(command, { memoryMiB: MEMORY_MIB[role], openFiles: 4096 });
     this.#servers.set(role, server);
     await server.process.seen(/"msg":"Ready"/, START_MS);
-    if (role !== 'broker') return;
-    using wire = await this.connect('broker');
+    if (!hasBroker(role)) return;
+    using wire = await this.connect(role, PORTS.broker);
     for (const topic of [BYSTANDER, OWN.topic]) {
       const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: 'false' };
       const fields = { topic, defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG', ...queues };
-      await wire.success(this.sign({ code: 17, fields }));
+      // A DLedger group takes changes only after its election.
+      while ((await wire.call(this.sign({ code: 17, fields }))).code !== 0) await sleep(50);
     }
     using nameServer = await this.connect('nameserver');
     const route = this.sign({ code: 105, fields: { topic: OWN.topic } });
     while ((await nameServer.call(route)).code !== 0) await sleep(50);
   }
 
-  connect(role: keyof typeof PORTS): Promise<Wire> {
-    return Wire.connect(`${this.hostOf(role)}:${PORTS[role]}`, 5000);
+  connect(role: keyof typeof PORTS, port = PORTS[role]): Promise<Wire> {
+    return Wire.connect(`${this.hostOf(role)}:${port}`, 5000);
   }
 
   sign(call: Call): Call {
@@ -83,14 +94,9 @@ export class SmallCluster implements AsyncDisposable {
     };
     const message = { code: 310, fields: send, body: Buffer.from('body') };
     const route = { code: 105, fields: { topic: BYSTANDER } };
-    const calls = {
-      nameserver: route,
-      controller: { code: 1005 },
-      broker: message,
-      proxy: message,
-    };
-    using wire = await this.connect(role);
-    return await wire.call(this.sign(calls[role]), 60_000);
+    const calls: Partial<Record<Role, Call>> = { nameserver: route, controller: { code: 1005 } };
+    using wire = await this.connect(role, PORTS[hasBroker(role) ? 'broker' : role]);
+    return await wire.call(this.sign(calls[role] ?? message), 60_000);
   }
 
   requireRunning(after: string): void {
@@ -113,6 +119,18 @@ export class SmallCluster implements AsyncDisposable {
   #optionsOf(role: Role): Record<string, string | number | boolean> {
     const [host, folder] = [this.hostOf(role), `${this.#scratch.path}/${role}`];
     const namesrvAddr = `${this.hostOf('nameserver')}:${PORTS.nameserver}`;
+    const broker = {
+      namesrvAddr,
+      brokerName: 'group',
+      brokerIP1: host,
+      storePathRootDir: folder,
+      brokerConfigPath: `${folder}/options`,
+      enablePropertyFilter: true,
+      enableLmq: true,
+      enableMultiDispatch: true,
+    };
+    const brokerFile = `${folder}.conf`;
+    if (role === 'container') writeFileSync(brokerFile, linesOf(broker).join('\n'));
     const own = {
       nameserver: { kvConfigPath: `${folder}/kv.json` },
       controller: {
@@ -120,16 +138,15 @@ export class SmallCluster implements AsyncDisposable {
         controllerStorePath: folder,
         configStorePath: `${folder}/options`,
       },
-      broker: {
-        namesrvAddr,
-        brokerName: 'group',
-        brokerIP1: host,
-        storePathRootDir: folder,
-        brokerConfigPath: `${folder}/options`,
-        enablePropertyFilter: true,
-        enableLmq: true,
-        enableMultiDispatch: true,
+      broker,
+      dledger: {
+        ...broker,
+        enableDLegerCommitLog: true,
+        dLegerGroup: 'group',
+        dLegerPeers: `n0-${host}:${PORTS.dledger}`,
+        dLegerSelfId: 'n0',
       },
+      container: { namesrvAddr, brokerConfigPaths: brokerFile },
       proxy: {
         namesrvAddr,
         httpEnabled: true,
@@ -142,6 +159,11 @@ export class SmallCluster implements AsyncDisposable {
     return { bindAddress: host, ...management, ...own[role], ...(this.#isSecured && SECURED) };
   }
 }
+
+const hasBroker = (role: Role) => role === 'broker' || role === 'dledger' || role === 'container';
+
+const linesOf = (options: object): string[] =>
+  Object.entries(options).map((pair) => pair.join('='));
 
 const SECURED = {
   authenticationEnabled: true,

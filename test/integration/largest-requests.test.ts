@@ -35,6 +35,8 @@ import { SERVED, type Served } from '../servers/usual-requests.ts';
 
 const NETWORK = '127.0.209';
 const NEW_ENTRIES = byForm({ quick: 40, gate: 40, long: 10_000 });
+/** Up to 200 MB. Encoding more would stop this process for longer than it waits for an answer. */
+const ENTRIES_AT_ONCE = 1000;
 const ANSWER_MS = 60_000;
 const TEST_MS = byForm({ quick: 300_000, gate: 300_000, long: 3_600_000 });
 const ONEWAY = 2;
@@ -67,7 +69,12 @@ async function sendRemoting(trial: Trial, served: Served): Promise<void> {
   await trial.send(name, trial.sample(bodyShapes(served), row.bodyLimit ? 3 : 1), within);
   if (server === 'nameserver' || server === 'controller') {
     const many: Shape<Call[]> = ['many with new names', () => manyOf(served, NEW_ENTRIES)];
-    await trial.send(name, [many], (all) => callAll(cluster, served, all), 1);
+    const inParts = async (all: readonly Call[]): Promise<void> => {
+      for (let at = 0; at < all.length; at += ENTRIES_AT_ONCE) {
+        await callAll(cluster, served, all.slice(at, at + ENTRIES_AT_ONCE));
+      }
+    };
+    await trial.send(name, [many], inParts, 1);
   }
   const { bytesMax } = row.bodyLimit ?? bodyLimits.small;
   if (bytesMax === bodyLimits.frame.bytesMax || row.oneway === true) return;

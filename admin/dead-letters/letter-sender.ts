@@ -15,13 +15,11 @@ import {
 } from '../../client/mod.ts';
 import {
   Failure,
-  formatProperties,
   isDerivedTopic,
   isReservedProperty,
   javaHash,
   PROPERTY,
   responseCodes,
-  SENT_PROPERTIES_BYTES_MAX,
 } from '../../protocol/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
@@ -54,7 +52,6 @@ const DROPPED_PROPERTIES: ReadonlySet<string> = new Set([
   PROPERTY.FIRST_POP_TIME,
   PROPERTY.REDIRECT,
   PROPERTY.FORWARD_QUEUE_ID,
-  PROPERTY.OVERSIZED,
 ]);
 
 /** How long a request is repeated while its broker is busy, and the longest pause in between. */
@@ -254,12 +251,6 @@ function copyOf(original: ReceivedMessage, topic: string, messageId: string): Ou
   const kept = [...properties].filter(([name]) => {
     return !isReservedProperty(name) && !DROPPED_PROPERTIES.has(name);
   });
-  // RocketMQ or an older Gantry may have accepted more properties than a send may have now.
-  const searched = [...properties].filter(
-    ([name]) => name === PROPERTY.KEYS || name === PROPERTY.TAGS,
-  );
-  const bytes = Buffer.byteLength(formatProperties(new Map([...kept, ...searched])));
-  if (bytes > SENT_PROPERTIES_BYTES_MAX) kept.push([PROPERTY.OVERSIZED, 'true']);
   return {
     topic,
     body,

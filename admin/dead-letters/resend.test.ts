@@ -1,11 +1,20 @@
 import { expect, test, vi } from 'vitest';
 import { Producer, RemoteRefusal } from '../../client/mod.ts';
-import { type Command, responseCodes } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  formatProperties,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { makeDeadLetters, resendAll } from '../../test/costs/admin-commands.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import * as admin from '../mod.ts';
+
+const TOO_LARGE = /its properties have 31\d+ bytes, limit is 30720/;
 
 test('a resend that its caller leaves early can be applied again, and sends each letter once', () =>
   withAdminWorld(1, async (it) => {
@@ -88,24 +97,26 @@ test.each([
 );
 
 test.each([
-  [30_000, undefined],
-  [32_000, 'true'],
-])('a letter with a property of %i bytes is resent whole', (bytes, mark) =>
+  [30_000, { outcome: 'sent' }, 1],
+  [31_000, { outcome: 'refused', reason: expect.stringMatching(TOO_LARGE) as string }, 0],
+])('a letter with a property of %i bytes is resent whole, or stays', (bytes, result, copies) =>
   withAdminWorld(1, async (it) => {
     await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
     await it.createTopic('T');
     await admin.createGroup(connection, 'g');
-    await using producer = Producer.start(it.runtime, { nameServers: NAME_SERVER });
+    await using client = new RemotingClient(it.runtime);
+    // Like an ordered consumer of Java, which writes the letters of old messages itself.
     const large = 'x'.repeat(bytes);
-    const properties = { large, ...(mark && { GANTRY_OVERSIZED: mark }) };
-    await producer.send({ topic: 'T', body: 'a', properties });
-    for (const message of await it.stored('T')) await it.giveUp('g', message);
-
-    const preview = await admin.previewResend(connection, 'g', {});
-    expect((await admin.applyResend(connection, preview).next()).value).toMatchObject({
-      outcome: 'sent',
+    const properties = formatProperties(new Map(Object.entries({ large, RETRY_TOPIC: 'T' })));
+    await client.request('127.0.0.1:10911', brokerRequests.SEND_MESSAGE, {
+      header: sendHeader({ topic: '%RETRY%g', properties, reconsumeTimes: 17 }),
+      body: Buffer.from('a'),
     });
-    const copy = (await it.stored('T'))[1]?.properties;
-    expect([copy?.get('large'), copy?.get('GANTRY_OVERSIZED')]).toEqual([large, mark]);
+
+    const preview = await admin.previewResend(connection, 'g', { trustedOrigin: 'T' });
+    expect((await admin.applyResend(connection, preview).next()).value).toMatchObject(result);
+    const whole = (await it.stored('T')).filter((one) => one.properties.get('large') === large);
+    expect(whole).toHaveLength(copies);
+    expect((await admin.listDeadLetters(connection, 'g', { count: 10 })).total).toBe(1);
   }),
 );

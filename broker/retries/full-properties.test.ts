@@ -7,6 +7,7 @@ import {
   decodeRecords,
   encodeBatch,
   formatProperties,
+  PROPERTY,
   parseProperties,
 } from '../../protocol/mod.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
@@ -132,6 +133,16 @@ test('every kind of send has the same limit, and the ids that a resend adds do n
       expect(answers.map((answer) => answer.code)).toEqual([code, code, code, code]);
     }
   }));
+
+test.each([
+  'GANTRY_OVERSIZED',
+  ...Object.values(PROPERTY).filter((one) => one.startsWith('GANTRY')),
+])('the property %s does not lift the limit', (name) =>
+  withPop([], async ({ ask }) => {
+    const properties = filled(SENT_MAX + 512, 400, { [name]: 'true' });
+    expect((await ask('SEND_MESSAGE', sendHeader({ properties }), body)).code).toBe(13);
+  }),
+);
 
 test('no group is created whose name leaves no room for its retry topic', () =>
   withPop([], async ({ ask }) => {

@@ -4,8 +4,6 @@ import {
   fitProperties,
   isDerivedTopic,
   PROPERTIES_BYTES_MAX,
-  PROPERTY,
-  parseProperties,
   SENT_PROPERTIES_BYTES_MAX,
   sentBytesOf,
 } from '../../protocol/mod.ts';
@@ -16,11 +14,10 @@ const KEY_BYTES = 64;
 /** A consumer's copy is larger than the stored message by the properties that the client has added. */
 const HANDED_BACK_BYTES_MAX = PROPERTIES_BYTES_MAX + 2048;
 
-/** A send to a retry or dead-letter topic, or a resend, is itself a later stage, so it may use the room. */
+/** A send to a retry or dead-letter topic is itself a later stage, so it may use the room. */
 export function requirePropertyRoom(topic: string, properties: Buffer): void {
   if (properties.length <= SENT_PROPERTIES_BYTES_MAX) return;
-  const isLater = isDerivedTopic(topic) || parseProperties(properties).has(PROPERTY.OVERSIZED);
-  const bytesMax = isLater ? HANDED_BACK_BYTES_MAX : SENT_PROPERTIES_BYTES_MAX;
+  const bytesMax = isDerivedTopic(topic) ? HANDED_BACK_BYTES_MAX : SENT_PROPERTIES_BYTES_MAX;
   const bytes = sentBytesOf(properties);
   if (bytes <= bytesMax) return;
   throw new Failure(

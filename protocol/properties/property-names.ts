@@ -84,8 +84,6 @@ export const PROPERTY = {
   RESENT: 'GANTRY_RESENT',
   /** Not in RocketMQ: the names of the properties that did not fit into this copy of a message. */
   DROPPED: 'GANTRY_DROPPED',
-  /** Not in RocketMQ: on the resend of a message that was stored with more properties than a send may have. */
-  OVERSIZED: 'GANTRY_OVERSIZED',
   CRC32: '__CRC32#',
   /** Not in RocketMQ: if `true`, the message is stored only once, even if it is sent again. */
   IDEMPOTENT: '__IDEMPOTENT',
@@ -136,7 +134,6 @@ const notReserved: ReadonlySet<string> = new Set([
   PROPERTY.REDIRECT,
   PROPERTY.FORWARD_QUEUE_ID,
   PROPERTY.TRANSIENT_PREFIX,
-  PROPERTY.OVERSIZED,
 ]);
 
 const reserved: ReadonlySet<string> = new Set(

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type Disk, DiskError, type Runtime, readText } from '../runtime/mod.ts';
+import { type Disk, DiskError, type Runtime, readBytes, readText } from '../runtime/mod.ts';
 import { Simulation, simulated } from '../simulation/mod.ts';
 import { changeSettings } from './change-settings.ts';
 import { loadConfig } from './load.ts';
@@ -19,10 +19,10 @@ const fresh = () => loadConfig(schema, { host }).config;
 const FILE = '/etc/broker.conf';
 const BEFORE = '# mine\nfileReservedTime=72\nlistenPort=10911\n';
 
-function write(disk: Disk): void {
+function write(disk: Disk, bytes = Buffer.from(BEFORE)): void {
   disk.makeFolder('/etc');
   const file = disk.open(FILE, 'create');
-  file.write(Buffer.from(BEFORE), 0);
+  file.write(bytes, 0);
   file.close();
 }
 
@@ -61,6 +61,16 @@ describe('nothing changes, here or in the file,', () => {
       return Promise.resolve();
     });
   });
+
+  test('when they would destroy a comment in another encoding', () =>
+    simulated(1, ({ disk, log }) => {
+      const bytes = Buffer.from(`${BEFORE}# für\n`, 'latin1');
+      write(disk, bytes);
+      const config = fresh();
+      expect(() => change({ disk, log }, config, 'fileReservedTime=48')).toThrow(':4: this is not');
+      expect([config, readBytes(disk, FILE)]).toEqual([fresh(), bytes]);
+      return Promise.resolve();
+    }));
 
   test('when the disk does not take them', async () => {
     const simulation = new Simulation(1);

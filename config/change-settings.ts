@@ -7,7 +7,7 @@
 import { type Disk, DiskError, type Log, readBytes, replaceFile } from '../runtime/mod.ts';
 import { opensServerPorts } from './access-options.ts';
 import { ConfigError } from './config-error.ts';
-import { decodeFile, encodeFile } from './file-encoding.ts';
+import { decodeFile, findMisreadLine, NOT_UTF8 } from './file-text.ts';
 import type { ConfigOf, Options } from './options.ts';
 import { editProperties, parseProperties } from './properties.ts';
 import { logNotes } from './remarks.ts';
@@ -81,7 +81,11 @@ function saveToFile({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, 
   if (file === undefined) return undefined;
   try {
     const before = decodeFile(readBytes(disk, file));
-    replaceFile(disk, file, encodeFile(editProperties(before.text, changes), before));
+    const line = findMisreadLine(before);
+    // The edit would destroy that comment.
+    if (line !== undefined)
+      throw new DiskError('Other', `Cannot edit ${file}:${line}: ${NOT_UTF8}`);
+    replaceFile(disk, file, editProperties(before, changes));
     return undefined;
   } catch (error) {
     if (!(error instanceof DiskError) || error.code !== 'NotPermitted') throw error;

@@ -1,5 +1,5 @@
 /** Reads a JSON file of settings, such as `rmq-proxy.json`: one object with plain values. */
-import { decodeFile } from './file-encoding.ts';
+import { decodeFile, findMisreadLine, NOT_UTF8 } from './file-text.ts';
 import type { FileReading, SettingsFile } from './settings-file.ts';
 
 /**
@@ -14,9 +14,17 @@ const TOKENS = /"(?:[^"\\]|\\.)*"?|[\n[\]{}]/g;
 const DEPTH_MAX = 100;
 
 export function readJsonSettings({ name, text }: SettingsFile): FileReading {
-  const source = (typeof text === 'string' ? text : decodeFile(text).text)
+  const source = (typeof text === 'string' ? text : decodeFile(text))
     .replace(COMMENTS, (comment, quoted?: string) => quoted ?? comment.replace(/[^\n]/g, ' '))
     .replace(LAST_COMMA, ' ');
+  const misread = findMisreadLine(source);
+  if (misread !== undefined) {
+    return {
+      settings: [],
+      problems: [{ place: `${name}:${misread}`, message: NOT_UTF8 }],
+      notes: [],
+    };
+  }
   const lines = findLines(source);
   const parsed = lines ? parseObject(source) : `it is nested deeper than ${DEPTH_MAX} levels`;
   if (typeof parsed === 'string') {

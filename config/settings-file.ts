@@ -3,7 +3,7 @@
  * of other languages are skipped: RocketMQ reads them as unknown keys and ignores them too.
  */
 import type { Problem } from './config-error.ts';
-import { decodeFile, isUncertain } from './file-encoding.ts';
+import { decodeFile, isMisread, NOT_UTF8 } from './file-text.ts';
 import { type Entry, parseProperties } from './properties.ts';
 import type { Note } from './remarks.ts';
 
@@ -28,24 +28,22 @@ export interface FileReading {
 
 const ASSIGNMENT = /^\s*[^\s:=]+\s*=/;
 
-const UNCERTAIN =
-  'a letter that is no UTF-8 could be several: save the file as UTF-8, or write the letter as \\uXXXX';
-
 /** Reads the file. Lines inside `<!-- -->` still count as settings if `isKey` accepts their key. */
 export function readSettingsFile(
   { name, text }: SettingsFile,
   isKey: (name: string) => boolean,
 ): FileReading {
   const place = (line: number): string => `${name}:${line}`;
-  const source = typeof text === 'string' ? text : decodeFile(text).text;
+  const source = typeof text === 'string' ? text : decodeFile(text);
   const lines = source.split(/\r\n|\r|\n/);
   const { entries, malformed } = parseProperties(source);
   const comments = findComments(entries, isKey);
   const settings = entries.filter((entry) => !comments.has(entry));
-  const uncertain = settings.filter(({ key, value }) => isUncertain(key + value));
+  // One problem is enough, because one remedy mends the whole file.
+  const misread = settings.filter(({ key, value }) => isMisread(key + value)).slice(0, 1);
   return {
     settings: settings
-      .filter(({ key, value }) => !isUncertain(key + value))
+      .filter(({ key, value }) => !isMisread(key + value))
       .map(({ key, value, line }) => ({
         key,
         raw: value,
@@ -54,7 +52,7 @@ export function readSettingsFile(
       })),
     problems: [
       ...malformed.map(({ line, message }) => ({ place: place(line), message })),
-      ...uncertain.map(({ line }) => ({ place: place(line), message: UNCERTAIN })),
+      ...misread.map(({ line }) => ({ place: place(line), message: NOT_UTF8 })),
     ],
     notes: notesOn([...comments].map(({ line }) => place(line))),
   };

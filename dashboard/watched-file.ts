@@ -2,7 +2,7 @@
  * The parsed contents of a file that may change, such as a mounted Secret. The file is read again on
  * use, at most every few seconds. If it has become invalid, the last valid contents are kept.
  */
-import { ConfigError, decodeFile, isUncertain } from '../config/mod.ts';
+import { ConfigError, decodeFile, isMisread, NOT_UTF8 } from '../config/mod.ts';
 import {
   DiskError,
   type Runtime,
@@ -57,7 +57,7 @@ export class WatchedFile<T> {
     if (!disk.exists(this.#path)) throw new WrongContents('the file does not exist');
     const bytes = readBytes(disk, this.#path);
     if (this.#bytes?.equals(bytes) === true) return this.#value;
-    const value = this.#parse(decodeFile(bytes).text);
+    const value = this.#parse(decodeFile(bytes));
     this.#bytes = bytes;
     return value;
   }
@@ -69,7 +69,7 @@ export function watchSecret(machine: Machine, path: string): WatchedFile<string>
 
 export function parseSecret(text: string): string {
   if (text.trim() === '') throw new WrongContents('the file is empty');
-  if (isUncertain(text)) throw new WrongContents('the file is not text in UTF-8');
+  if (isMisread(text)) throw new WrongContents(NOT_UTF8);
   return typedValueOf(text);
 }
 

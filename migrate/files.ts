@@ -55,9 +55,7 @@ export function surveyMachine(survey: Survey, sources: LocalSources, machine: Ma
     configFile.length > 0 && machine.disk.exists(USUAL_TLS_FILE) ? [USUAL_TLS_FILE] : [];
   for (const file of new Set([...configFile, ...usual])) surveyFile(survey, file, machine);
   if (resources.length > 0) {
-    const texts = resources.map(
-      (file) => [file, decodeFile(requireFile(machine, file)).text] as const,
-    );
+    const texts = resources.map((file) => [file, decodeFile(requireFile(machine, file))] as const);
     surveyResources(survey, new Map(texts), machine.host);
   }
   for (const folder of store) surveyStoreFolder(survey, machine.disk, resolve(folder));

@@ -23,6 +23,12 @@ test.each(['utf8', 'utf16le'] as const)(
   },
 );
 
+test('a letter in another encoding is refused in a value, and harmless in a comment', () => {
+  const loadLatin = (text: string) => load(Buffer.from(text, 'latin1'));
+  expect(loadLatin('{ // für\n"proxyName": "a" }').proxyName).toBe('a');
+  expect(() => loadLatin('{\n"proxyName": "für" }')).toThrow(':2: this is not text in UTF-8');
+});
+
 test.each([
   ['grpcServerPort=1', 'expected a JSON object'],
   ['[]', 'expected a JSON object'],

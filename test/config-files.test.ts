@@ -23,7 +23,6 @@ const forms: Readonly<Record<string, (text: string) => Uint8Array>> = {
   'with a byte-order mark': (text) => Buffer.from(`\ufeff${text}`),
   'in UTF-16': (text) => utf16(`\ufeff${text}`),
   'in UTF-16, the other way round': (text) => utf16(`\ufeff${text}`).swap16(),
-  'in UTF-16 without a mark': (text) => utf16(text),
   'with the line ends of Windows': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
   'with the line ends of an old Mac': (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'without a last line end': (text) => Buffer.from(text.trimEnd()),
@@ -62,7 +61,13 @@ describe('a letter of a value that could be several is refused, not guessed', ()
       Buffer.from('\n'),
     ]);
     expect(() => load('it.broker.conf', text)).toThrow(
-      'it.broker.conf:2: a letter that is no UTF-8 could be several: save the file as UTF-8',
+      'it.broker.conf:2: this is not text in UTF-8: save the file as UTF-8',
     );
   });
+});
+
+test.each(names)('%s in UTF-16 without a mark is refused with the cause', (name) => {
+  const bytes = utf16(readFileSync(new URL(name, folder), 'utf8'));
+  expect(() => load(name, bytes)).toThrow('not text in UTF-8');
+  expect(() => load(name, bytes.swap16())).toThrow('not text in UTF-8');
 });

@@ -141,6 +141,7 @@ export const httpFiles = ['runtime/http.ts', 'runtime/http-connections.ts', 'run
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['protocol/bytes/crc32.ts'],
+  '@exodus/bytes': ['config/file-text.ts'],
   koffi: ['runtime/node/file-system-sync.ts'],
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],

@@ -51,7 +51,7 @@ export async function up(options: UpOptions): Promise<void> {
   const timeoutMs = secondsOf(options.timeout) * 1000;
   const nameServer = findAddress('--nameserver', options.nameserver, 9876);
   const proxy = findAddress('--proxy', options.proxy, 8081);
-  const { text } = decodeFile(file === '-' ? readFileSync(0) : readBytes(file));
+  const text = decodeFile(file === '-' ? readFileSync(0) : readBytes(file));
   const progress = new Progress();
   try {
     progress.wait(`Reading ${file}`);

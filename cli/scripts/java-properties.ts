@@ -1,6 +1,7 @@
 /** Collects the Java properties (`-Dname=value`) that RocketMQ's server would get. */
 import { existsSync } from 'node:fs';
 import { CommandError } from '../../command/mod.ts';
+import { decodeFile } from '../../config/mod.ts';
 import { readBytes } from '../configuration.ts';
 
 export const PROXY_FILE = 'com.rocketmq.proxy.configPath';
@@ -37,7 +38,7 @@ export function requirePropertiesOfScript(
   const isBroker = role === 'broker' || role === 'container';
   const script = `${release}/bin/${isBroker ? 'runbroker' : 'runserver'}.sh`;
   if (release === undefined || !existsSync(script)) return;
-  const text = new TextDecoder().decode(readBytes(script)).replace(/(?<!\S)#.*/g, '');
+  const text = decodeFile(readBytes(script)).replace(/(?<!\S)#.*/g, '');
   const missing = Array.from(text.matchAll(/-D([\w.]+)=/g), ([, name = '']) => name).filter(
     (name) => (GUARDED.test(name) || name === PROXY_FILE) && !properties.has(name),
   );

@@ -43,3 +43,13 @@ test.each([
 
   expect(documents[0]?.errors.map((error) => describeYamlError(error, lines))[0]).toBe(expected);
 });
+
+test.each([
+  ['a: 1\nb: f\ufffdr', 'line 2 (this is not text in UTF-8'],
+  ['a\0:\0 \0b\0', 'line 1 (this is not text in UTF-8'],
+  ['```yaml\na: 1\n```', 'line 1 (this is a fence of Markdown'],
+  ['a:\n  b:\u00a01\n  c: 2', 'line 2 (this has a no-break space'],
+])('the error of %j names the cause', (text, cause) => {
+  const { documents, lines } = parseYaml(text);
+  expect(documents[0]?.errors.map((one) => describeYamlError(one, lines))[0]).toContain(cause);
+});

@@ -16,9 +16,11 @@ import {
   LineCounter,
   type Pair,
   parseAllDocuments,
+  type Scalar,
   type YAMLError,
   YAMLParseError,
 } from 'yaml';
+import { isMisread, NOT_UTF8 } from '../file-text.ts';
 
 /** Maximum nesting depth. The deepest common value is a pod template, with about 15 levels. */
 const LEVELS_MAX = 64;
@@ -28,6 +30,13 @@ const GROWTH_MAX = 100;
 const CHARACTERS_PER_VALUE = 64;
 const TOO_DEEP = `this is nested deeper than the ${LEVELS_MAX} levels that it may have`;
 const TOO_LARGE = `its aliases make the document more than ${GROWTH_MAX} times as large`;
+const MISREAD = 'UNEXPECTED_TOKEN';
+/** What editors and web pages leave in a file. The library's errors for them name other places. */
+const CAUSES = new Map([
+  [NOT_UTF8, /\0/],
+  ['this is a fence of Markdown: remove the line', /^```/m],
+  ['this has a no-break space, as from a web page: type a plain one', /(?:^ *|[:-])\u00a0/m],
+]);
 const KINDS: Partial<Record<ErrorCode, string>> = {
   BAD_ALIAS: 'a value that begins with * needs quotes',
   RESOURCE_EXHAUSTION: 'nested too deep, or too many aliases',
@@ -50,31 +59,43 @@ export function parseYaml(
     uniqueKeys: false,
     logLevel: 'error',
   } as const;
+  // YAML treats a single CR as a line end, but the library does not.
+  const source = text.replaceAll(/\r(?!\n)/g, '\n');
   let documents: Document.Parsed[];
   try {
-    // YAML treats a single CR as a line end, but the library does not.
-    documents = [...parseAllDocuments(text.replaceAll(/\r(?!\n)/g, '\n'), { ...options, ...own })];
+    documents = [...parseAllDocuments(source, { ...options, ...own })];
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     documents = [...parseAllDocuments('~')];
     documents[0]?.errors.push(errorAt(undefined, 'RESOURCE_EXHAUSTION', TOO_DEEP));
   }
-  documents.forEach(check);
+  nameCause(documents, source);
+  for (const document of documents) check(document, source);
   return { documents, lines };
 }
 
 /** Describes an error by line and kind only, because the file may contain passwords. */
-export function describeYamlError({ code, pos }: YAMLError, lines: LineCounter): string {
+export function describeYamlError({ code, message, pos }: YAMLError, lines: LineCounter): string {
   const kind = KINDS[code] ?? code.toLowerCase().replaceAll('_', ' ');
-  return `line ${lines.linePos(pos[0]).line} (${kind})`;
+  return `line ${lines.linePos(pos[0]).line} (${CAUSES.has(message) ? message : kind})`;
 }
 
-function check(document: Document.Parsed): void {
+function nameCause(documents: readonly Document.Parsed[], source: string): void {
+  const failed = documents.find(({ errors }) => errors.length > 0);
+  // UTF-16 without its mark may happen to be valid YAML.
+  const errors = (failed ?? (source.includes('\0') ? documents[0] : undefined))?.errors;
+  for (const [message, pattern] of errors ? CAUSES : []) {
+    const at = source.search(pattern);
+    if (at >= 0) return void errors?.unshift(new YAMLParseError([at, at + 1], MISREAD, message));
+  }
+}
+
+function check(document: Document.Parsed, source: string): void {
   const { contents, errors, range } = document;
   for (const error of errors) if (error.code === 'RESOURCE_EXHAUSTION') error.message = TOO_DEEP;
   if (errors.length > 0) return;
   try {
-    const { size } = new Walk().measure(contents, 0);
+    const { size } = new Walk(source).measure(contents, 0);
     if (size > GROWTH_MAX * (range[2] - range[0] + 1)) {
       throw errorAt(contents, 'RESOURCE_EXHAUSTION', TOO_LARGE);
     }
@@ -98,17 +119,28 @@ class Walk {
   readonly #anchors = new Map<string, Measured>();
   /** The nodes that enclose the current node of the walk. */
   readonly #open = new Set<Measured>();
+  readonly #source: string;
+
+  constructor(source: string) {
+    this.#source = source;
+  }
 
   measure(node: unknown, level: number): Measured {
     if (level > LEVELS_MAX) throw errorAt(node, 'RESOURCE_EXHAUSTION', TOO_DEEP);
     if (isAlias(node)) return this.#follow(node, level);
     const whole = { node, size: 1, levels: 0 };
     if (!isScalar(node) && !isCollection(node)) return whole;
+    if (isScalar(node)) this.#requireText(node);
     if (node.anchor !== undefined) this.#anchors.set(node.anchor, whole);
     if (isScalar(node)) whole.size += (node.source?.length ?? 0) / CHARACTERS_PER_VALUE;
     else this.#addItems(whole, node.items, level + 1);
     if (isMap(node)) requireUniqueKeys(node.items);
     return whole;
+  }
+
+  #requireText(node: Scalar): void {
+    const [start = 0, end = 0] = node.range ?? [];
+    if (isMisread(this.#source.slice(start, end))) throw errorAt(node, MISREAD, NOT_UTF8);
   }
 
   #addItems(whole: Measured, items: unknown[], level: number): void {

@@ -54,7 +54,9 @@ test.each([
   [withPassword('!hidden'), 'line 3'],
   [withPassword('@hidden'), 'line 3'],
   [withPassword('[hidden]'), 'secretKey of account shop'],
-  [Buffer.from(withPassword('hidden\xe4'), 'latin1'), 'line 3: expected a file in UTF-8'],
+  [Buffer.from(withPassword('hidden\xe4'), 'latin1'), 'line 3 (this is not text in UTF-8'],
+  [Buffer.from(withPassword('hidden'), 'utf16le'), 'line 1 (this is not text in UTF-8'],
+  [Buffer.from('{"users":{"a":{"password":"hidden\xe4"}}}', 'latin1'), 'a file in UTF-8'],
   ['{"users":{"a":{"password":"hidden', 'as `user export` has written it'],
   ['hidden', 'Cannot use the file'],
 ])('an error names the place, but no password: %#', (text, place) => {

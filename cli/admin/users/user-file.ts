@@ -5,13 +5,13 @@
 import { visit } from 'yaml';
 import { type FoundUsers, usersOfPlainAcl } from '../../../admin/mod.ts';
 import { CommandError } from '../../../command/mod.ts';
-import { decodeFile, isUncertain } from '../../../config/mod.ts';
+import { decodeFile, findMisreadLine } from '../../../config/mod.ts';
 import { describeYamlError, parseYaml } from '../../../config/yaml/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
 import { Failure } from '../../../protocol/mod.ts';
 
 export function usersInFile(file: string, bytes: Uint8Array): FoundUsers {
-  const text = decodeFile(bytes).text.replaceAll(/\r\n?/g, '\n');
+  const text = decodeFile(bytes).replaceAll(/\r\n?/g, '\n');
   try {
     if (/^\s*\{\s*"users"/.test(text)) return exportedUsers(text);
     const { data, lineRemarks } = parseAsTexts(text);
@@ -24,6 +24,8 @@ export function usersInFile(file: string, bytes: Uint8Array): FoundUsers {
 }
 
 function exportedUsers(text: string): FoundUsers {
+  const line = findMisreadLine(text);
+  if (line !== undefined) refuse(`line ${line}`, 'a file in UTF-8');
   try {
     return { users: [...userTable.decode(Buffer.from(text)).users], remarks: [] };
   } catch (error) {
@@ -46,7 +48,6 @@ function parseAsTexts(text: string): { data: unknown; lineRemarks: string[] } {
   visit(document, {
     Scalar(_key, node) {
       const { value, source = '', range } = node;
-      if (isUncertain(source)) refuse(lineAt(range?.[0]), 'a file in UTF-8');
       if (value === null || typeof value === 'string' || typeof value === 'symbol') return;
       node.value = source;
       if (typeof value === 'boolean' || /^-?(?:0|[1-9]\d*)$/.test(source)) return;

@@ -43,11 +43,9 @@ export async function runLocalMode(
   const { config: stated, given } = configuration(uncheckedProxy, ofProxy);
   const nameServers = nameServersFor(stated, given);
   const startBoth: StartBroker = async (runtime, config, options) => {
-    if (rest.expectsUsualFiles === true) {
-      requireUsualFile('rmq-proxy.json', ofProxy.file, options.given);
-      requireUsualFile('broker.conf', options.configFile, options.given);
-    }
-    const proxy = await startProxyFor(runtime, config, ofProxy);
+    requireUsualFile('rmq-proxy.json', ofProxy.file, options.given, rest.usualFiles);
+    requireUsualFile('broker.conf', options.configFile, options.given, rest.usualFiles);
+    const proxy = await startProxyFor(runtime, config, ofProxy, options.given);
     return combine(await start(runtime, config, options), proxy);
   };
   const named = stated.brokerConfigPath && resolve(workingFolder(), stated.brokerConfigPath);
@@ -89,6 +87,7 @@ function startProxyFor(
   runtime: Runtime,
   broker: BrokerConfig,
   sources: RoleArguments,
+  givenToBroker: ReadonlySet<string>,
 ): Promise<RunningRole> {
   if (broker.namesrvAddr.length === 0 && !usesAddressServer(broker)) {
     throw new CommandError(
@@ -130,7 +129,7 @@ function startProxyFor(
   // Track runtime changes of the broker's `accessLogOnly`, or the proxy would bypass its checks.
   const get = (): boolean => broker.accessLogOnly;
   if (!given.has('accessLogOnly')) Object.defineProperty(all, 'accessLogOnly', { get });
-  return startProxy(runtime, all);
+  return startProxy(runtime, all, { given: given.union(givenToBroker) });
 }
 
 /** Generates a server user for this process only, because RocketMQ's local mode configures none. */

@@ -6,9 +6,9 @@ import { requireStoreOfSample, requireUsualFile } from './missed-files.ts';
 const [UNRELATED, DECIDED] = [new Set(['namesrvAddr']), new Set(['authenticationEnabled'])];
 
 test('only a setting of authentication stands in for a missing file', () => {
-  expect(() => requireUsualFile('rmq-proxy.json', undefined, UNRELATED)).toThrow('after -pc');
-  expect(() => requireUsualFile('rmq-proxy.json', undefined, DECIDED)).not.toThrow();
-  expect(() => requireUsualFile('rmq-proxy.json', '/found', UNRELATED)).not.toThrow();
+  expect(() => requireUsualFile('rmq-proxy.json', undefined, UNRELATED, {})).toThrow('after -pc');
+  expect(() => requireUsualFile('rmq-proxy.json', undefined, DECIDED, {})).not.toThrow();
+  expect(() => requireUsualFile('rmq-proxy.json', '/found', UNRELATED, {})).not.toThrow();
 });
 
 test('the sample broker does not open a store that has users', () =>

@@ -16,6 +16,7 @@ import {
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { configuration, type RoleSources } from './configuration.ts';
 import { watchGarbage } from './garbage-watch.ts';
+import type { UsualFiles } from './missed-files.ts';
 import { serverRuntime } from './server-runtime.ts';
 import { answerSignals } from './starting-signals.ts';
 
@@ -60,8 +61,8 @@ export interface RoleArguments extends RoleSources {
   readonly notes?: readonly Note[];
   /** The default configuration file of a broker that runs with a proxy. */
   readonly usualBrokerFile?: string | undefined;
-  /** Whether RocketMQ would read files that the command line does not name. */
-  readonly expectsUsualFiles?: boolean;
+  /** Set if RocketMQ would read files that the command line does not name. */
+  readonly usualFiles?: UsualFiles;
   /** Whether a broker starts without its file, because that may be the sample of RocketMQ's image. */
   readonly isSample?: boolean;
   /** Set if a broker runs a proxy in the same process. */

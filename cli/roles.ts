@@ -28,7 +28,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     if (isLocalMode(config)) {
       await runBroker({ ...options, file: undefined, proxy: { file: options.file } });
     } else {
-      if (options.expectsUsualFiles) requireUsualFile('rmq-proxy.json', options.file, given);
+      requireUsualFile('rmq-proxy.json', options.file, given, options.usualFiles);
       await runRole({ schema: proxySchema, start: tuned(startProxy) }, options);
     }
   },

@@ -65,6 +65,11 @@ export interface RunningProxy extends AsyncDisposable {
   close(): Promise<void>;
 }
 
+interface StartOptions {
+  /** The options that were written. */
+  readonly given: ReadonlySet<string>;
+}
+
 type Parts = ReturnType<typeof makeParts>;
 
 const CLIENTS_MEMORY_SHARE = 1 / 4;
@@ -79,7 +84,11 @@ const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 10;
 
 /** Resolves when the proxy listens; rejects with a `NetworkError` or a `TlsError`. */
-export async function startProxy(machine: Runtime, config: ProxyConfig): Promise<RunningProxy> {
+export async function startProxy(
+  machine: Runtime,
+  config: ProxyConfig,
+  { given }: StartOptions,
+): Promise<RunningProxy> {
   const signs = config.enableAclRpcHookForClusterMode || config.authenticationEnabled;
   const runtime = secured(
     machine,
@@ -93,7 +102,7 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
     ...parseLabels(config.metricsLabel),
   });
   const metricExport = MetricExport.of(runtime, config, registry, sourceOf(config));
-  const parts = makeParts(runtime, config, registry.add(meter(proxyMetrics)));
+  const parts = makeParts(runtime, config, registry.add(meter(proxyMetrics)), given);
   const { server, address } = await listen(parts).catch(async (error: unknown) => {
     await closeParts(parts);
     throw error;
@@ -117,7 +126,12 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
   return { address, remotingAddress, registry, ready, close, [Symbol.asyncDispose]: close };
 }
 
-function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
+function makeShared(
+  runtime: Runtime,
+  config: ProxyConfig,
+  metrics: ProxyMeter,
+  given: ReadonlySet<string>,
+) {
   const { clock, random } = runtime;
   const { memoryBytes } = runtime.disk;
   const bufferBytes = bufferBytesMaxOf(runtime.disk);
@@ -129,7 +143,8 @@ function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) 
     connectionsMax: limits.toBrokers,
     bufferBytesMax: bufferBytes,
   });
-  const cluster = new Cluster(runtime, config, toBrokers);
+  const isOpenByOmission = !config.authenticationEnabled && !given.has('authenticationEnabled');
+  const cluster = new Cluster(runtime, config, toBrokers, isOpenByOmission);
   const settlement = new Settlement(clock, cluster, config.enableBatchAck, noteRefusal);
   const spans = spansOf(runtime, config, metrics);
   return {
@@ -174,8 +189,13 @@ function makeShared(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) 
   };
 }
 
-function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
-  const parts = makeShared(runtime, config, metrics);
+function makeParts(
+  runtime: Runtime,
+  config: ProxyConfig,
+  metrics: ProxyMeter,
+  given: ReadonlySet<string>,
+) {
+  const parts = makeShared(runtime, config, metrics, given);
   const { bufferBytes, limits, noteRefusal } = parts;
   const access = config.authenticationEnabled
     ? new ProxyAccess({ ...parts, runtime, metrics, tokens: Tokens.open(plainOf(runtime), config) })

@@ -3,9 +3,15 @@ import { expect, test } from 'vitest';
 import { brokerSchema } from '../broker/mod.ts';
 import { loadConfig } from '../config/mod.ts';
 import { keyTable } from '../manifest/mod.ts';
-import { brokerRequests, type Credentials, parseOffsetMessageId } from '../protocol/mod.ts';
+import {
+  brokerRequests,
+  type Credentials,
+  nameServerRequests,
+  parseOffsetMessageId,
+} from '../protocol/mod.ts';
+import { RemotingClient } from '../remoting/mod.ts';
 import { codeOf, message, send } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster } from './fakes/closed-cluster.ts';
+import { ADMIN, CLOSED, ClosedCluster } from './fakes/closed-cluster.ts';
 
 const { AUTH_CREATE_USER, AUTH_GET_USER, CONSUMER_SEND_MSG_BACK, PREPARE_REPLICA } = brokerRequests;
 const [SUCCESS, NO_PERMISSION] = [0, 16];
@@ -85,6 +91,72 @@ test('a proxy that gets no passwords needs no round trip for each send of a conn
       expect(await timeOf(200)).toBeLessThan(5 * firstMs);
     },
   ));
+
+test('a proxy that gets no passwords waits only once for a broker group that is silent', () =>
+  ClosedCluster.run(
+    { all: [...OPEN, NONE], brokers: [PORT_OPEN], proxy: CHECKING },
+    async (cluster) => {
+      const shop = await cluster.addUser('shop', 'Allow All *');
+      // The proxy reads the user from the group whose name comes first.
+      const silent = await cluster.addGroup('first', [...OPEN, NONE, 'brokerName=first']);
+      await cluster.users.createUser('first:10911', 'shop', {
+        password: shop.secretKey,
+        userType: 'Super',
+      });
+      await cluster.send(undefined, TOPIC);
+      await cluster.sleep(2000);
+      const { clock } = cluster.plain;
+      const timeOfSignIn = async () => {
+        await using client = new RemotingClient(cluster.runtimeOf(shop));
+        const startMs = clock.monotonicMs();
+        const route = {
+          code: nameServerRequests.GET_ROUTEINFO_BY_TOPIC.code,
+          fields: { topic: TOPIC },
+        };
+        expect((await client.call('proxy:8080', route)).code).toBe(SUCCESS);
+        return clock.monotonicMs() - startMs;
+      };
+      await timeOfSignIn();
+      silent.pause(60_000);
+      expect(await timeOfSignIn()).toBeGreaterThan(1000);
+      expect(await timeOfSignIn()).toBeLessThan(100);
+    },
+  ));
+
+const WITH_CREDENTIALS = [...CLOSED.slice(-1), 'enableAclRpcHookForClusterMode=true'];
+test.each([
+  ['have an initial user', [...OPEN, NONE], [], false],
+  ['check users, and know the proxy', [], WITH_CREDENTIALS, false],
+  ['have an initial user, and the proxy is open in writing', [...OPEN, NONE], OPEN, true],
+  ['only log, while the cluster is being secured', ['accessLogOnly=true'], [], true],
+  ['have only the user of the servers', [...OPEN, 'initAuthenticationUser='], [], true],
+])('a proxy without authentication, whose brokers %s', (_, all, ofProxy, isServed) =>
+  ClosedCluster.run({ all, brokers: [PORT_OPEN] }, async (cluster) => {
+    await cluster.addUser('shop');
+    await cluster.send(ADMIN, TOPIC);
+    await cluster.addProxy('bare', [...ofProxy, 'httpEnabled=true'], []);
+    await cluster.sleep(1000);
+    const remoting = await cluster.send(undefined, TOPIC, 'bare:8080');
+    const grpc = await send(await cluster.grpcClient(undefined, 8081, 'id', 'bare'), message('x'));
+    const http = await (await cluster.httpClient(undefined, 8081, 'bare')).call('send', {
+      body: 'x',
+    });
+    expect([remoting.code, codeOf(grpc), http.status]).toEqual(
+      isServed ? [SUCCESS, 'OK', 200] : [NO_PERMISSION, 'FORBIDDEN', 403],
+    );
+    if (!isServed) expect(remoting.remark).toContain('write authenticationEnabled=false');
+  }),
+);
+
+test('a running proxy without authentication stops serving when its brokers are secured', () =>
+  ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+    await cluster.addProxy('bare', WITH_CREDENTIALS, []);
+    expect((await cluster.send(undefined, TOPIC, 'bare:8080')).code).toBe(SUCCESS);
+    const { code } = brokerRequests.UPDATE_BROKER_CONFIG;
+    await cluster.call(ADMIN, { code, body: Buffer.from('accessLogOnly=false') });
+    await cluster.sleep(10_100);
+    expect((await cluster.send(undefined, TOPIC, 'bare:8080')).code).toBe(NO_PERMISSION);
+  }));
 
 test('only a broker without a user of the servers tells passwords, and only to a Super user', () =>
   ClosedCluster.run({ all: OPEN }, async (cluster) => {

@@ -30,6 +30,7 @@ import {
   type Command,
   Failure,
   isTextSignedWith,
+  type RequestHeader,
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Disk } from '../../runtime/mod.ts';
@@ -126,11 +127,7 @@ export function userHandlers(parts: UserParts): UserHandlers {
       };
     },
 
-    AUTH_LIST_USER: ({ header: { filter = '' }, command }) => ({
-      body: userList.encode(
-        matching(users, command, filter).map(([name, user]) => infoOf(name, user)),
-      ),
-    }),
+    AUTH_LIST_USER: (request) => listUsers(parts, request),
 
     AUTH_LIST_BROKER_GROUPS: () => ({ body: brokerGroupList.encode(sharing.groups.names()) }),
 
@@ -146,6 +143,19 @@ export function userHandlers(parts: UserParts): UserHandlers {
     ...ruleHandlers(parts),
     ...tenantHandlers(parts),
   };
+}
+
+function listUsers(
+  { config, users }: UserParts,
+  { command, header }: { command: Command; header: RequestHeader<Table, 'AUTH_LIST_USER'> },
+) {
+  if (header.asksIfSecured === true) {
+    // Stored users do not count, because anybody can create them at a broker that is not secured.
+    const isSecured = config.authenticationEnabled ? !config.accessLogOnly : hasInitialUser(config);
+    return { header: { isSecured } };
+  }
+  const found = matching(users, command, header.filter ?? '');
+  return { header: {}, body: userList.encode(found.map(([name, user]) => infoOf(name, user))) };
 }
 
 function created(parts: UserParts, name: string, settings: UserInfo): Change {

@@ -1,6 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { dirname } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { requireUsualFile } from '../missed-files.ts';
 import { isScriptLine } from '../role-line.ts';
 import { readScriptLine, SCRIPT_NAMES } from './script-line.ts';
 import { enterSurroundings } from './surroundings.ts';
@@ -105,6 +107,37 @@ test("only the sample file of RocketMQ's image may be missing, and only if no ot
   expect(enter(sample).file).toBe(sample);
 });
 
+test.each([
+  ['mqproxy', [], undefined],
+  ['mqproxy', ['store/config/topics.json', 'logs/proxy.log'], undefined],
+  ['mqproxy', ['rocketmq-5.3.3/conf/rmq-proxy.json', 'conf/logback.xml'], undefined],
+  ['mqbroker --enable-proxy', ['rocketmq-5.3.3/conf/broker.conf'], undefined],
+  ['mqbroker --enable-proxy -c ../../conf/broker.conf', ['conf/broker.conf'], undefined],
+  ['mqproxy', ['conf/rmq-proxy.json'], 'conf/rmq-proxy.json'],
+  ['mqproxy', ['rmq-proxy.json'], 'rmq-proxy.json'],
+  ['mqproxy', ['conf/settings.json'], 'conf'],
+  ['mqproxy', ['rocketmq-5.3.3/conf/rmq_proxy.json'], 'rocketmq-5.3.3/conf/rmq_proxy.json'],
+  [
+    'mqproxy',
+    ['rocketmq/conf/rmq-proxy.json', 'rocketmq-5.3.3/logs/a'],
+    'rocketmq/conf/rmq-proxy.json',
+  ],
+  ['mqbroker --enable-proxy -c ../../a/broker.conf', ['a/rmq-proxy.json'], 'a/rmq-proxy.json'],
+])('in the image, %s with %j refuses for a misplaced %s', (line, mounted, misplaced) => {
+  const home = mkdtempSync(`${tmpdir()}/gantry-scripts-`);
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  for (const path of mounted) {
+    mkdirSync(dirname(`${home}/${path}`), { recursive: true });
+    writeFileSync(`${home}/${path}`, '{}');
+  }
+  const it = enterSurroundings(read(line), { HOME: '/h', GANTRY_SCRIPT_HOME: home }, '/h');
+  const start = (...given: string[]) =>
+    requireUsualFile('rmq-proxy.json', (it.proxy ?? it).file, new Set(given), it.usualFiles);
+  if (misplaced === undefined) expect(start).not.toThrow();
+  else expect(start).toThrow(`${home}/${misplaced} is mounted but not read`);
+  expect(() => start('authenticationEnabled')).not.toThrow();
+});
+
 test('elsewhere only the properties of Java change something', () => {
   const environment = { HOME: '/home/mq' };
   expect(enterSurroundings(read('mqproxy'), environment, '/home/mq').file).toBeUndefined();
@@ -156,7 +189,7 @@ test('no other place that closes a server of RocketMQ is passed over', () => {
   expect(enter('mqproxy', { RMQ_PROXY_HOME: home }).file).toBe(file);
   for (const folder of [home, `${home}/bin`]) {
     const found = enterSurroundings(read('mqproxy -n a:1'), {}, folder);
-    expect(found).toMatchObject({ file, expectsUsualFiles: true });
+    expect([found.file, found.usualFiles]).toEqual([file, {}]);
   }
   expect(enter('mqproxy', { JAVA_OPT: '-Dcom.rocketmq.proxy.configPath=p' }).file).toBe('/p');
 

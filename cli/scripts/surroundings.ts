@@ -8,8 +8,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { WORKING_FOLDER } from '../configuration.ts';
+import type { UsualFiles } from '../missed-files.ts';
 import type { RoleLine } from '../role-line.ts';
 import { javaProperties, PROXY_FILE, requirePropertiesOfScript } from './java-properties.ts';
+import { findMisplaced } from './misplaced-files.ts';
 import type { ScriptLine } from './script-line.ts';
 import { tlsAssignments } from './tls-properties.ts';
 
@@ -49,18 +51,18 @@ export function enterSurroundings(
     given === undefined ? usual : resolve(folder, given);
   const usualOfProxy = pathOf(properties.get(PROXY_FILE), usualFile('rmq-proxy.json'));
   const file = pathOf(line.file, role === 'proxy' ? usualOfProxy : undefined);
+  const proxyFile = hasProxy ? pathOf(line.proxyFile, usualOfProxy) : undefined;
   return {
     role,
     ...orSample(file, line, environment),
-    proxy: hasProxy ? { file: pathOf(line.proxyFile, usualOfProxy) } : undefined,
+    proxy: hasProxy ? { file: proxyFile } : undefined,
     assignments: [
       ...tlsAssignments(role, properties, folder),
       ...optionsOf(role, properties),
       ...line.assignments,
     ],
     usualBrokerFile: usualFile('broker.conf'),
-    // RocketMQ's image has sample files, which ask for no protection.
-    expectsUsualFiles: environment[SCRIPT_HOME] === undefined,
+    usualFiles: usualFilesOf(environment, currentFolder, [file, proxyFile]),
     isFromScript: true,
     mayMoveManagement: true,
   };
@@ -88,6 +90,19 @@ function orSample(
     isSample: true,
     notes: [{ level: 'warn', sentence, facts: { file } }],
   };
+}
+
+function usualFilesOf(
+  environment: Environment,
+  currentFolder: string,
+  named: readonly (string | undefined)[],
+): UsualFiles {
+  const home = environment[SCRIPT_HOME];
+  if (home === undefined) return {};
+  const folder = `${findRelease(environment)}/conf`;
+  const read = [folder, ...named.flatMap((file) => (file === undefined ? [] : dirname(file)))];
+  const mounts = { home, currentFolder, read };
+  return { image: { folder, findMisplaced: (name) => findMisplaced(name, mounts) } };
 }
 
 /** Finds the default configuration file of a proxy, or of a broker in the proxy's process. */

@@ -71,8 +71,13 @@ export const accessRequests = {
     servedBy,
     isForTenants: true,
     actions: ['get'],
-    request: header({ filter: optional(text) }),
-    response: nothing,
+    request: header({
+      filter: optional(text),
+      /** Only in Gantry: answer with `isSecured` instead of the list. */
+      asksIfSecured: optional(flag),
+    }),
+    /** Whether the broker's options ask that clients sign in, here or at a proxy. */
+    response: header({ isSecured: optional(flag) }),
     responseBody: bodies.userList,
     whenAbsent: ['SUCCESS'],
   },

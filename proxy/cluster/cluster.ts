@@ -24,6 +24,7 @@ import { ByTenant, type TenantsPort } from './by-tenant.ts';
 import { Cache } from './cache.ts';
 import { LargeTopics } from './large-topics.ts';
 import { isUnavailable, Masters, noBroker } from './masters.ts';
+import { OpenBrokers } from './open-brokers.ts';
 import { Topic } from './topic.ts';
 
 /** How long a topic is kept without a route. A restarted name server may not know the route yet. */
@@ -47,7 +48,12 @@ export class Cluster {
   readonly #sharedLimits: SharedLimits;
   readonly #checksTypes: boolean;
 
-  constructor(runtime: Runtime, config: ProxyConfig, sharedLimits: SharedLimits) {
+  constructor(
+    runtime: Runtime,
+    config: ProxyConfig,
+    sharedLimits: SharedLimits,
+    isOpenByOmission = false,
+  ) {
     const { clock, random } = runtime;
     this.#runtime = runtime;
     this.#sharedLimits = sharedLimits;
@@ -60,7 +66,8 @@ export class Cluster {
       random,
       config.namesrvDomain === '' ? config.namesrvAddr.map(formatAddress) : [],
     );
-    this.masters = new Masters(clock, this.nameServers);
+    const open = isOpenByOmission ? new OpenBrokers(runtime, this.remoting) : undefined;
+    this.masters = new Masters(clock, this.nameServers, open);
     const topicMs = config.topicRouteServiceCacheRefreshSeconds * 1000;
     this.topics = new Cache(clock, topicMs, (name, previous) => this.#loadTopic(name, previous));
     const groupMs = config.subscriptionGroupConfigCacheRefreshSeconds * 1000;

@@ -8,6 +8,7 @@ import { type NameServerClient, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
 import { quoted } from '../api/status.ts';
 import { Cache } from './cache.ts';
+import type { OpenBrokers } from './open-brokers.ts';
 
 const ALL = '';
 const REFRESH_MS = 5000;
@@ -62,8 +63,11 @@ export class Masters {
   /** The slave that serves reads, for each group without a master. */
   readonly #slaves = new Map<string, string>();
   readonly #failures = new Map<string, Avoided>();
+  /** If set, only these brokers are called. */
+  readonly #open: OpenBrokers | undefined;
 
-  constructor(clock: Clock, nameServers: NameServerClient) {
+  constructor(clock: Clock, nameServers: NameServerClient, open?: OpenBrokers) {
+    this.#open = open;
     this.#clock = clock;
     this.#addresses = new Cache(clock, REFRESH_MS, async (_, previous) => {
       const request = { header: {}, what: 'list the brokers' };
@@ -93,22 +97,35 @@ export class Masters {
     return [...new Set([...masters.keys(), ...this.#slaves.keys()])].sort();
   }
 
-  /** Returns the master's cached address, or undefined if the name servers must be asked first. */
+  /** Returns the master's cached address, or undefined if a server must be asked first. */
   findAddress(brokerName: string): string | undefined {
-    return this.hasFailed(brokerName) ? undefined : this.#addresses.find(ALL)?.get(brokerName);
+    const address = this.#findMaster(brokerName);
+    return address !== undefined && this.#open?.has(address) === false ? undefined : address;
   }
 
   async requireAddress(brokerName: string, wanted: Wanted = 'master'): Promise<string> {
     const master =
-      this.findAddress(brokerName) ?? (await this.#addresses.fresh(ALL)).get(brokerName);
+      this.#findMaster(brokerName) ?? (await this.#addresses.fresh(ALL)).get(brokerName);
     const slave = wanted === 'reader' ? this.#slaves.get(brokerName) : undefined;
     // `master` may be outdated: a master that has left the routes stays cached until a call fails.
     const address = this.hasFailed(brokerName) ? (slave ?? master) : (master ?? slave);
-    if (address !== undefined) return address;
-    throw new Failure(
-      'ServiceNotAvailable',
-      `Cannot reach broker ${quoted(brokerName)}: the name servers know no master of this name`,
-    );
+    if (address === undefined) {
+      throw new Failure(
+        'ServiceNotAvailable',
+        `Cannot reach broker ${quoted(brokerName)}: the name servers know no master of this name`,
+      );
+    }
+    if (this.#open?.has(address) === false) {
+      await this.#open.require(address).catch((error: unknown) => {
+        if (isUnavailable(error)) this.noteFailure(brokerName, error);
+        throw error;
+      });
+    }
+    return address;
+  }
+
+  #findMaster(brokerName: string): string | undefined {
+    return this.hasFailed(brokerName) ? undefined : this.#addresses.find(ALL)?.get(brokerName);
   }
 
   hasFailed(brokerName: string): boolean {

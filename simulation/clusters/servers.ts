@@ -69,9 +69,12 @@ export function proxyProgram(
   settings: readonly string[],
   onStarted: (proxy: RunningProxy) => void,
 ): Main {
-  const { config } = loadConfig(proxySchema, { host: identityOf(host), assignments: settings });
+  const { config, given } = loadConfig(proxySchema, {
+    host: identityOf(host),
+    assignments: settings,
+  });
   return async (runtime) => {
-    onStarted(await startProxy(runtime, config));
+    onStarted(await startProxy(runtime, config, { given }));
   };
 }
 

@@ -120,9 +120,9 @@ export class ClosedCluster {
   }
 
   /** Starts another proxy. */
-  async addProxy(name: string, more: readonly string[]): Promise<void> {
+  async addProxy(name: string, more: readonly string[], usual = CLOSED): Promise<void> {
     const host = this.simulation.host(name);
-    const settings = [...CLOSED, `namesrvAddr=${NAME_SERVER}`, ...more];
+    const settings = [...usual, `namesrvAddr=${NAME_SERVER}`, ...more];
     this.#boot(
       host,
       servers.proxyProgram(host, settings, () => undefined),
@@ -216,14 +216,19 @@ export class ClosedCluster {
     return Buffer.concat(received);
   }
 
-  async grpcClient(who: Credentials | undefined, port = 8081, id = 'client'): Promise<GrpcClient> {
-    const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port }, id);
+  async grpcClient(
+    who: Credentials | undefined,
+    port = 8081,
+    id = 'client',
+    host = 'proxy',
+  ): Promise<GrpcClient> {
+    const client = await GrpcClient.connect(this.#runtime, { host, port }, id);
     if (who !== undefined) client.metadata = signedMetadata(this.plain, who);
     return client;
   }
 
-  async httpClient(who: Credentials | undefined, port = 8081): Promise<ApiClient> {
-    const client = await ApiClient.connect(this.#runtime, { host: 'proxy', port });
+  async httpClient(who: Credentials | undefined, port = 8081, host = 'proxy'): Promise<ApiClient> {
+    const client = await ApiClient.connect(this.#runtime, { host, port });
     if (who !== undefined) client.headers = signInHeaders(who);
     return client;
   }

@@ -124,7 +124,10 @@ export class SimulatedCluster {
       assignments: [`namesrvAddr=${this.nameServer.address}:9876`, 'tls.server.mode=disabled'],
     });
     this.proxy.start(async (runtime) => {
-      this.#registries.set(this.proxy, (await startProxy(runtime, config)).registry);
+      this.#registries.set(
+        this.proxy,
+        (await startProxy(runtime, config, { given: new Set() })).registry,
+      );
     });
   }
 

@@ -56,6 +56,12 @@ export class ConfiguredUsers {
     return this.find(this.own?.accessKey ?? '')?.role === 'any';
   }
 
+  /** The passwords of the servers' user, the current one first. */
+  get serverPasswords(): string[] {
+    const user = this.hasServerUser ? this.find(this.own?.accessKey ?? '') : undefined;
+    return [user?.password, user?.otherPassword].filter((one) => one !== undefined);
+  }
+
   find(name: string): KnownUser | undefined {
     this.#reloadIfDue();
     return this.#users.get(name);

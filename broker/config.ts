@@ -8,6 +8,7 @@ import {
   bytes,
   type ConfigOf,
   checkAccess,
+  checkKeyOfPasswords,
   checkOldAcl,
   checkReplicaOfUsers,
   checkServerUser,
@@ -420,6 +421,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
           ...checkReplicaOfUsers(config),
         ]
       : []),
+    ...(config.backupEndpoint || config.tierEndpoint ? checkKeyOfPasswords(config) : []),
     ...checkBackups(config),
     ...checkTier(config),
     ...(logFoldersOf(config).writable.length === 0

@@ -126,13 +126,33 @@ export function checkReplicaOfUsers(
   config: ConfigOf<typeof accessOptions> & { readonly replicationPortOpen: boolean },
 ): string[] {
   if (config.authenticationEnabled || config.replicationPortOpen) return [];
-  if (config.initAuthenticationUser === '' && config.adminUserPath === '') return [];
-  const members = USERS.innerClientAuthenticationCredentials;
-  const isKnown = hasTexts(config.innerClientAuthenticationCredentials, members);
-  if (isKnown || config.serverUserPath !== '') return [];
+  if (!namesInitialUser(config) || namesServerUser(config)) return [];
   return [
     'This broker has an initial user, so its log has passwords and only brokers may copy it: expected the same {"accessKey": "…", "secretKey": "…"} in innerClientAuthenticationCredentials of all brokers and proxies, or replicationPortOpen=true',
   ];
+}
+
+/** Checks that a broker with users has a key for their passwords, before its log reaches a bucket. */
+export function checkKeyOfPasswords(
+  config: ConfigOf<typeof accessOptions> & { readonly encryptionKeyPath: string },
+): string[] {
+  if (!config.authenticationEnabled && !namesInitialUser(config)) return [];
+  if (namesServerUser(config) || config.encryptionKeyPath !== '') return [];
+  return [
+    'This broker has users and a bucket, which would get their passwords in plain text: expected encryptionKeyPath, or the same {"accessKey": "…", "secretKey": "…"} in innerClientAuthenticationCredentials of all brokers and proxies',
+  ];
+}
+
+/** Looks at the options themselves, because a user that cannot be read still asks for protection. */
+export function namesInitialUser(config: ConfigOf<typeof accessOptions>): boolean {
+  return config.initAuthenticationUser !== '' || config.adminUserPath !== '';
+}
+
+export function namesServerUser(config: ConfigOf<typeof accessOptions>): boolean {
+  const members = USERS.innerClientAuthenticationCredentials;
+  return (
+    config.serverUserPath !== '' || hasTexts(config.innerClientAuthenticationCredentials, members)
+  );
 }
 
 const OLD_ACL = 'plain_acl.yml is not read: take it over with `gantry admin user import`';

@@ -1,9 +1,12 @@
 export {
   accessOptions,
   checkAccess,
+  checkKeyOfPasswords,
   checkOldAcl,
   checkReplicaOfUsers,
   checkServerUser,
+  namesInitialUser,
+  namesServerUser,
   oldAclOption,
   tokenOptions,
 } from './access-options.ts';

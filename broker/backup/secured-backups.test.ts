@@ -1,4 +1,5 @@
 /** Backups and restores of a cluster that has users, and no key but that of its passwords. */
+import { scryptSync } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { brokerRequests, type Credentials, responseCodes } from '../../protocol/mod.ts';
 import { type Outgoing, RemotingClient, signing } from '../../remoting/mod.ts';
@@ -6,6 +7,7 @@ import { STORE } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { BACKED_UP, BackupWorld } from '../../test/s3/backup-world.ts';
 import { ENCRYPTING, filesWith, idOf, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
+import { Key } from '../keys/key.ts';
 import { keyIdsOfStore } from './back-up.ts';
 
 const [ONE, TWO] = [keyLine(1), keyLine(2)];
@@ -21,14 +23,19 @@ const UNSIGNED = [
   brokerRequests.SEND_MESSAGE_V2,
   brokerRequests.UPDATE_BROKER_CONFIG,
 ].map(({ code }) => code);
-const SECURED = [
+const CHECKING = [
   'authenticationEnabled=true',
-  `serverUserPath=${FOLDER}`,
   `authenticationWhitelist=${UNSIGNED.join()}`,
   `authorizationWhitelist=${UNSIGNED.join()}`,
 ];
+const SECURED = [...CHECKING, `serverUserPath=${FOLDER}`];
 
-async function start(firstKeys: string) {
+function inline(secretKey: string, otherSecretKey?: string): string[] {
+  const user = JSON.stringify({ ...SERVERS, secretKey, otherSecretKey });
+  return [...CHECKING, `innerClientAuthenticationCredentials=${user}`];
+}
+
+async function start(firstKeys: string | undefined, settings = SECURED) {
   const world = new BackupWorld();
   const { simulation } = world;
   for (const controller of world.controllers) controller.kill();
@@ -38,8 +45,8 @@ async function start(firstKeys: string) {
   };
   simulation.mounted.set(`${FOLDER}/username`, () => SERVERS.accessKey);
   simulation.mounted.set(`${FOLDER}/password`, () => SERVERS.secretKey);
-  await mount(firstKeys);
-  const host = await world.startAlone([...BACKED_UP, ...SECURED]);
+  if (firstKeys !== undefined) await mount(firstKeys);
+  const host = await world.startAlone([...BACKED_UP, ...settings]);
   const runtime = world.newHost().boot();
   const succeeds = async (who: Credentials, { name }: Host, request: Outgoing) => {
     const answer = new RemotingClient(signing(runtime, who)).call(`${name}:10911`, request);
@@ -58,15 +65,71 @@ async function start(firstKeys: string) {
   return { world, host, mount, admitsShop, restore, setPassword };
 }
 
-test('neither the bucket nor the store has a password, and a restore with the key has it', async () => {
-  const { world, host, admitsShop, restore } = await start(ONE);
-  const objects = [...world.bucket.objects.values()];
-  expect(objects.some(({ bytes }) => bytes.includes('shop'))).toBe(true);
-  expect(objects.some(({ bytes }) => bytes.includes(PASSWORD))).toBe(false);
+test.each([
+  ['a key file', ONE, SECURED],
+  ['only a folder', undefined, SECURED],
+  ['only an option', undefined, inline(SERVERS.secretKey)],
+])(
+  'with %s for the servers, neither bucket nor store has a password, and a restore has it',
+  async (_, keys, settings) => {
+    const { world, host, admitsShop, restore } = await start(keys, settings);
+    const objects = [...world.bucket.objects.values()];
+    expect(objects.some(({ bytes }) => bytes.includes('shop'))).toBe(true);
+    expect(objects.some(({ bytes }) => bytes.includes(PASSWORD))).toBe(false);
+    expect(filesWith(PASSWORD, host)).toEqual([]);
+    expect(objects.some(({ bytes }) => bytes.includes(SERVERS.secretKey))).toBe(false);
+    expect(await admitsShop(await restore(...settings))).toBe(true);
+    host.kill();
+    expect(keyIdsOfStore(host.boot().disk, STORE)).toEqual([]);
+  },
+);
+
+test('the key of stored passwords is the one that the guide derives', async () => {
+  const { host } = await start(undefined);
+  const { id } = new Key(scryptSync(SERVERS.secretKey, 'gantry passwords', 32));
+  expect(filesWith(`~~~encrypted:${id}:`, host)).not.toEqual([]);
+});
+
+test('a former password of the servers opens older backups, and is not needed after a change', async () => {
+  const { world, host, admitsShop, restore } = await start(undefined, inline(SERVERS.secretKey));
+  const locked = await restore(...inline('new'));
+  expect(await admitsShop(locked)).toBe(false);
+  expect(await admitsShop(await restore(...inline('new', SERVERS.secretKey)))).toBe(true);
+  expect((await world.infoOf(locked)).get('encryptionProblemReason')).toContain('otherSecretKey');
+  for (const settings of [inline('new', SERVERS.secretKey), inline('new')]) {
+    host.kill();
+    await world.startAlone([...BACKED_UP, ...settings], host);
+    await world.simulation.run(5000);
+    expect(await admitsShop(host)).toBe(true);
+  }
+  await world.backUp(host);
+  expect(await admitsShop(await restore(...inline('new')))).toBe(true);
   expect(filesWith(PASSWORD, host)).toEqual([]);
-  expect(await admitsShop(await restore(...SECURED))).toBe(true);
+});
+
+test('a running broker keeps the passwords if the file of the servers is replaced in one step', async () => {
+  const { world, host, admitsShop } = await start(undefined);
+  world.simulation.mounted.set(`${FOLDER}/password`, () => 'new');
+  await world.simulation.run(10_000);
   host.kill();
-  expect(keyIdsOfStore(host.boot().disk, STORE)).toEqual([]);
+  await world.startAlone(SECURED, host);
+  expect(await admitsShop(host)).toBe(true);
+});
+
+test('plain passwords stay for ten minutes, in which an upgrade can go on or be undone', async () => {
+  const { world, host, admitsShop } = await start('none');
+  world.simulation.mounted.delete(`${FOLDER}/passwordKeys`);
+  host.kill();
+  await world.startAlone(SECURED, host);
+  await world.simulation.run(590_000);
+  expect(filesWith('~~~encrypted:', host)).toEqual([]);
+  await world.simulation.run(20_000);
+  expect(filesWith('~~~encrypted:', host)).not.toEqual([]);
+  expect(await admitsShop(host)).toBe(true);
+});
+
+test('a broker with users and no key does not start with a bucket', async () => {
+  await expect(start(undefined, CHECKING)).rejects.toThrow('passwords in plain text');
 });
 
 test('the loss of the key costs new passwords, and no message or backup', async () => {

@@ -170,6 +170,7 @@ function createKeyUsers(
     schedule,
     users,
     role: group.role,
+    replicas: group.replication.replicas,
     journal,
     backups,
     tiering,

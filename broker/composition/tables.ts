@@ -73,9 +73,14 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   // With elections, a new master takes over the locks. With configured roles, locks stay local.
   const groupLocks = hasElections(config) ? locks : undefined;
   const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
-  const ownKeys = new PasswordKeys(runtime.disk, config.serverUserPath);
+  const configured = new ConfiguredUsers(runtime, config);
+  const ownKeys = new PasswordKeys(
+    runtime.disk,
+    config.serverUserPath,
+    () => configured.serverPasswords,
+  );
   const passwords = new StoredPasswords(runtime, keys, ownKeys);
-  const users = new Users(new ConfiguredUsers(runtime, config), passwords);
+  const users = new Users(configured, passwords);
   const tier = new TierCatalog(store);
   const losses = new Losses(runtime);
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };

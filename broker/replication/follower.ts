@@ -472,6 +472,7 @@ export class Follower {
           brokerName,
           mappedFileSizeCommitLog,
           timerPrecisionMs,
+          derivesKeys: true,
         },
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: PREPARE_MS,

@@ -1,5 +1,5 @@
 /** The master's side of replication: the connected replicas, and how much of the log each has. */
-import type { Connection, ConnectionEvents, Listener, Timer } from '../../runtime/mod.ts';
+import type { Address, Connection, ConnectionEvents, Listener, Timer } from '../../runtime/mod.ts';
 import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.ts';
 import { type LinkParts, PULSE_MS } from './link.ts';
 import { LogSender, type SenderOwner } from './log-sender.ts';
@@ -28,6 +28,8 @@ export class Replicas {
   #listener: Promise<Listener | undefined> | undefined;
   /** Set while the port is closing. A broker that is elected again may start during that time. */
   #closing: Promise<void> | undefined;
+  /** The hosts of brokers that run 0.3.0. The oldest of more than `NEWCOMERS_MAX` is dropped. */
+  #olderHosts: readonly string[] = [];
   #isPortHeld = false;
   #isPortTaken = false;
   #timer: Timer | undefined;
@@ -68,6 +70,17 @@ export class Replicas {
     this.#ofOtherSite.at(-OTHER_SITE_MAX)?.end('the other site has newer connections');
     this.#ofOtherSite = [...this.#ofOtherSite, sender];
     return sender;
+  }
+
+  noteVersion({ host }: Address, isOlder: boolean): void {
+    const others = this.#olderHosts.filter((one) => one !== host);
+    this.#olderHosts = isOlder ? [...others, host].slice(-NEWCOMERS_MAX) : others;
+  }
+
+  /** Whether a broker that copies the log runs 0.3.0. */
+  get hasOlder(): boolean {
+    if (this.#olderHosts.length === 0) return false;
+    return this.#all.some(({ connection }) => this.#olderHosts.includes(connection.remote.host));
   }
 
   /** True if the standby has reached `end` and was sent the whole log, or if none is connected. */

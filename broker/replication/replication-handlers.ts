@@ -49,6 +49,8 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
       if (!replication.isLeading) refuse('Cannot prepare a replica: this broker is a slave');
       requireSameOptions(replication, header);
       connection.isReplica = true;
+      const isBroker = isFromBroker(command);
+      if (isBroker) replication.replicas.noteVersion(connection.remote, !header.derivesKeys);
       store.rawLog.noteCopies();
       const source = core.isAtStandby
         ? await prepareAtStandby(replication, header)
@@ -61,7 +63,7 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
         ...describeSite(replication, header),
         ...describeMissed(replication.state),
       };
-      const offer = header.isOtherSite ? {} : replication.replicas.offer(isFromBroker(command));
+      const offer = header.isOtherSite ? {} : replication.replicas.offer(isBroker);
       return { header: { ...log, isSync, mayLackTail, startMs, ...offer, ...source } };
     },
 

@@ -9,6 +9,7 @@ import {
   showAccessMetrics,
   Tokens,
 } from '../../access/mod.ts';
+import { namesInitialUser } from '../../config/mod.ts';
 import {
   brokerRequests,
   CLIENT_USER,
@@ -28,7 +29,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { NamedMessages } from '../storing/named-messages.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { openAccess } from './open-access.ts';
-import { hasInitialUser, type Users } from './users.ts';
+import type { Users } from './users.ts';
 
 export interface AccessParts extends AuditParts {
   readonly config: BrokerConfig;
@@ -56,7 +57,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   const { clock, config, connections, log, metrics, store, users } = parts;
   showAccessMetrics(metrics);
   warnWithoutServerUser(parts);
-  if (!config.authenticationEnabled && !users.hasServerUser && !hasInitialUser(config)) return {};
+  if (!config.authenticationEnabled && !users.hasServerUser && !namesInitialUser(config)) return {};
   const clusterName = config.brokerClusterName;
   const context = {
     clusterName,
@@ -119,7 +120,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
 function warnWithoutServerUser({ config, log, users }: AccessParts): void {
   if (users.hasServerUser) return;
   const facts = { remedy: 'give all servers the same innerClientAuthenticationCredentials' };
-  if (config.authenticationEnabled || hasInitialUser(config)) {
+  if (config.authenticationEnabled || namesInitialUser(config)) {
     log.warn('Cannot identify other brokers, and shares no users with them', facts);
   } else if (config.innerClientAuthenticationCredentials !== '') {
     log.warn('Cannot read innerClientAuthenticationCredentials', {

@@ -28,14 +28,23 @@ function run(
   body: (it: ClosedCluster, mount: Mount, shop: Credentials) => Promise<void>,
 ) {
   const files = new Map<Host, string>();
-  const mounted = { [KEY_PATH]: (host: Host) => files.get(host) ?? first };
-  return ClosedCluster.run({ brokers: [ENCRYPTING], mounted }, async (it) => {
-    const mount: Mount = (hosts, ...lines) => {
-      for (const host of hosts) files.set(host, lines.join('\n'));
-      return it.sleep(3500);
-    };
-    await body(it, mount, await it.addUser('shop', 'Allow Pub Topic:orders'));
-  });
+  const mounted = {
+    [KEY_PATH]: (host: Host) => files.get(host) ?? first,
+    '/servers/username': () => SERVERS.accessKey,
+    '/servers/password': () => SERVERS.secretKey,
+    // Without this line, `none` in the other file would not give plain passwords.
+    '/servers/passwordKeys': () => 'none',
+  };
+  return ClosedCluster.run(
+    { brokers: [ENCRYPTING, 'serverUserPath=/servers'], mounted },
+    async (it) => {
+      const mount: Mount = (hosts, ...lines) => {
+        for (const host of hosts) files.set(host, lines.join('\n'));
+        return it.sleep(3500);
+      };
+      await body(it, mount, await it.addUser('shop', 'Allow Pub Topic:orders'));
+    },
+  );
 }
 
 async function admits(

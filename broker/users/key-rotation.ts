@@ -14,17 +14,18 @@ import { type LogStore, StoreError } from '../../store/mod.ts';
 import { NO_KEY } from '../keys/key.ts';
 import type { KeyFile } from '../keys/key-file.ts';
 import type { BrokerMeter } from '../metrics.ts';
+import { KeyWait, type WaitParts } from './key-wait.ts';
+import { OWN_KEY_REMEDY } from './stored-passwords.ts';
 import type { Users } from './users.ts';
 
 const PERIOD_MS = 1000;
 const USERS_PER_SLICE = 16;
 
-interface RotationParts {
+interface RotationParts extends WaitParts {
   readonly runtime: Runtime;
   readonly metrics: BrokerMeter;
   readonly store: LogStore;
   readonly users: Users;
-  readonly role: { readonly isMaster: boolean };
   readonly journal: Readonly<Record<'isInstalled' | 'isOn' | 'needsSnapshot', boolean>>;
   readonly userSharing: { findKeyRefusal(): string | undefined };
   readonly backups:
@@ -47,6 +48,7 @@ interface KeyProblem {
 /** How the passwords of one version of the table relate to the keys for passwords only. */
 interface Survey {
   readonly version: number;
+  readonly isWaitOver: boolean;
   readonly hasOutdated: boolean;
   /** One id for each user whose key the broker lacks. */
   readonly lostIds: readonly string[];
@@ -56,6 +58,7 @@ export class KeyRotation {
   readonly #parts: RotationParts;
   readonly #keys: KeyFile;
   readonly #job: SlicedJob;
+  readonly #wait: KeyWait;
   readonly #unusable: SampledWarning;
   #timer: Timer | undefined;
   #hasHadKeys = false;
@@ -65,6 +68,8 @@ export class KeyRotation {
   constructor(parts: RotationParts) {
     this.#parts = parts;
     this.#keys = parts.users.passwords.keys;
+    this.#wait = new KeyWait(parts.runtime.clock, parts);
+    parts.users.passwords.ownKeys.mayUseDerived = () => this.#wait.isOver;
     this.#job = new SlicedJob(parts.runtime.clock);
     this.#unusable = new SampledWarning(parts.runtime, 'Goes on with the old encryption keys');
   }
@@ -72,7 +77,7 @@ export class KeyRotation {
   start(): void {
     this.#observe();
     this.#reportMissing();
-    if (this.#keys.path === '' && this.#parts.users.passwords.ownKeys.path === '') return;
+    if (this.#keys.path === '' && !this.#parts.users.passwords.ownKeys.exists) return;
     this.#timer = this.#parts.runtime.clock.every(PERIOD_MS, () => this.#tick());
     if (this.#keys.path !== '') this.#logKeys();
     this.#tick();
@@ -162,6 +167,7 @@ export class KeyRotation {
     const { users } = this.#parts;
     if (this.#keys.path !== '' && this.#reload(this.#keys)) this.#logKeys();
     this.#reload(users.passwords.ownKeys);
+    this.#wait.observe();
     this.#reportMissing();
     const isOld = (id: string): boolean => id !== this.#keys.ids[0] && this.#canRead(id);
     if (!this.#mayWrite) return;
@@ -187,13 +193,20 @@ export class KeyRotation {
   #surveyUsers(): Survey {
     const { passwords, stored, tables } = this.#parts.users;
     const { version } = tables.users;
-    if (this.#survey?.version === version) return this.#survey;
+    const isWaitOver = this.#wait.isOver;
+    if (this.#survey?.version === version && this.#survey.isWaitOver === isWaitOver)
+      return this.#survey;
     const outdated = stored
       .values()
       .filter((user) => !passwords.isCurrent(user))
       .toArray();
     const lostIds = outdated.flatMap((user) => passwords.findLostKeyId(user) ?? []);
-    return (this.#survey = { version, hasOutdated: outdated.length > lostIds.length, lostIds });
+    return (this.#survey = {
+      version,
+      isWaitOver,
+      hasOutdated: outdated.length > lostIds.length,
+      lostIds,
+    });
   }
 
   *#encryptAgain(): Slices {
@@ -230,8 +243,10 @@ export class KeyRotation {
     }
     const { lostIds } = this.#surveyUsers();
     if (lostIds.length === 0) return undefined;
-    const file = 'the file passwordKeys in serverUserPath';
-    return { kind: 'keyLost', reason: `${file} lacks the key of ${lostIds.length} of its users` };
+    return {
+      kind: 'keyLost',
+      reason: `${lostIds.length} of its users need a key, ${OWN_KEY_REMEDY}`,
+    };
   }
 
   #canRead(id: string): boolean {

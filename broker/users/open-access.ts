@@ -1,5 +1,6 @@
 /** What a broker without authentication still checks, because proxies rely on its users. */
 import { hasRole, type RemotingGuard } from '../../access/mod.ts';
+import { namesInitialUser } from '../../config/mod.ts';
 import {
   brokerRequests,
   CLIENT_USER,
@@ -10,7 +11,7 @@ import {
 import type { ServerParts } from '../../remoting/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { logAccessOf } from './log-access.ts';
-import { hasInitialUser, type Users } from './users.ts';
+import type { Users } from './users.ts';
 
 type Check = NonNullable<ServerParts['access']>;
 
@@ -29,7 +30,7 @@ export function openAccess(config: BrokerConfig, users: Users, guard: RemotingGu
   return (command, connection) => {
     const { code, fields } = command;
     // Otherwise anybody could make itself an administrator, and then read passwords.
-    if (USER_CHANGES.has(code) && hasInitialUser(config)) {
+    if (USER_CHANGES.has(code) && namesInitialUser(config)) {
       return guard.check(command, connection, (name) => users.find(name));
     }
     // A proxy cannot see the topic of a message that is named by its offset. Without this check, a

@@ -32,6 +32,9 @@ const ENCRYPTED = new RegExp(`^${PASSWORD_PREFIX}(${KEY_ID}):.{256}`);
 const PADDED_LENGTH = 160;
 const STATUS_MARK = '!';
 
+export const OWN_KEY_REMEDY =
+  "but neither the servers' password nor the file passwordKeys gives it. Add the former password of the servers as otherSecretKey or otherPassword, add the key, or set the passwords again";
+
 export class StoredPasswords {
   readonly keys: KeyFile;
   readonly ownKeys: PasswordKeys;
@@ -128,9 +131,7 @@ export class StoredPasswords {
     if (withoutKey === undefined) {
       return 'it is damaged, was encrypted for another user, or has not come from another group. Set it again';
     }
-    const remedy = hasOwnKey(withoutKey)
-      ? 'but the file passwordKeys in serverUserPath lacks it. Add that key, or set the password again'
-      : this.keys.remedy;
+    const remedy = hasOwnKey(withoutKey) ? OWN_KEY_REMEDY : this.keys.remedy;
     return `it is encrypted with the key ${idOf(withoutKey)}, ${remedy}`;
   }
 

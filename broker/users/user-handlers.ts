@@ -10,6 +10,7 @@ import {
   rulesOf,
   whyNoIssuer,
 } from '../../access/mod.ts';
+import { namesInitialUser } from '../../config/mod.ts';
 import {
   type AclInfo,
   aclInfo,
@@ -42,7 +43,7 @@ import { tenantHandlers } from '../tenants/tenant-handlers.ts';
 import { changedCredentials, shownCredentials } from './credentials.ts';
 import { passwordVersionsOf } from './stored-passwords.ts';
 import type { UserSharing } from './user-sharing.ts';
-import { hasInitialUser, type Users } from './users.ts';
+import type { Users } from './users.ts';
 import { afterChange, initialState, isSameUser, partNames, rulePart } from './versions.ts';
 
 export interface UserParts {
@@ -151,7 +152,9 @@ function listUsers(
 ) {
   if (header.asksIfSecured === true) {
     // Stored users do not count, because anybody can create them at a broker that is not secured.
-    const isSecured = config.authenticationEnabled ? !config.accessLogOnly : hasInitialUser(config);
+    const isSecured = config.authenticationEnabled
+      ? !config.accessLogOnly
+      : namesInitialUser(config);
     return { header: { isSecured } };
   }
   const found = matching(users, command, header.filter ?? '');
@@ -313,7 +316,7 @@ function requireChangeable(
 }
 
 function mayChangeSuperUsers({ config, users }: UserParts, { fields }: Command): boolean {
-  if (!config.authenticationEnabled && !hasInitialUser(config)) return true;
+  if (!config.authenticationEnabled && !namesInitialUser(config)) return true;
   return users.find(fields[ACCESS_KEY] ?? '')?.userType === 'Super';
 }
 

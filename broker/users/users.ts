@@ -8,7 +8,7 @@ import {
   mayReadPasswords,
   passwordsOf,
 } from '../../access/mod.ts';
-
+import { namesInitialUser } from '../../config/mod.ts';
 import {
   type KnownGroup,
   knownGroup,
@@ -38,11 +38,6 @@ import { isDeleted } from './versions.ts';
 const PAGE_BYTES = 256 * 1024;
 /** Prefix of tenant and grant keys in the list of changes. No user name contains this character. */
 const TENANT_MARK = '\0';
-
-/** Looks at the options themselves, because a user that cannot be read still asks for protection. */
-export function hasInitialUser({ adminUserPath, initAuthenticationUser }: BrokerConfig): boolean {
-  return initAuthenticationUser !== '' || adminUserPath !== '';
-}
 
 export class Users {
   isUnsaved = false;
@@ -106,9 +101,8 @@ export class Users {
     return this.#stored;
   }
 
-  /** Whether the options define the servers' user. A proxy's identity (local mode) is not enough. */
   get hasServerUser(): boolean {
-    return this.#configured.find(this.#configured.own?.accessKey ?? '')?.role === 'any';
+    return this.#configured.hasServerUser;
   }
 
   /** Returns a new object after each change of the user or of its tenant. */
@@ -146,7 +140,7 @@ export class Users {
 
   /** Whether this broker checks signatures for proxies that have no credentials, as in RocketMQ's guide. */
   checksForProxies(config: BrokerConfig): boolean {
-    return !config.authenticationEnabled && hasInitialUser(config) && !this.hasServerUser;
+    return !config.authenticationEnabled && namesInitialUser(config) && !this.hasServerUser;
   }
 
   /**
@@ -159,7 +153,7 @@ export class Users {
     if (caller !== undefined && mayReadPasswords(caller)) return true;
     if (this.hasServerUser || user.fixedBy !== undefined) return false;
     // Without an initial user, anybody can create a Super user at an open broker.
-    if (!config.authenticationEnabled && !hasInitialUser(config)) return false;
+    if (!config.authenticationEnabled && !namesInitialUser(config)) return false;
     return caller?.userType === 'Super' && caller.userStatus === 'enable';
   }
 

@@ -77,7 +77,7 @@ test('only the newest deletions of users and rules are kept', () => {
   const passwords = new StoredPasswords(
     {} as never,
     new KeyFile({} as never, ''),
-    new PasswordKeys({} as never, ''),
+    new PasswordKeys({} as never, '', () => []),
   );
   const users = new Users({} as ConfiguredUsers, passwords);
   for (let deleted = 1; deleted <= 10_001; deleted++) users.set(`u${deleted}`, { deleted });

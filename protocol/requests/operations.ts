@@ -255,6 +255,8 @@ export const operationRequests = {
       brokerName: optional(text),
       mappedFileSizeCommitLog: optional(long),
       timerPrecisionMs: optional(int),
+      /** The replica reads passwords whose key is derived from the servers' password. */
+      derivesKeys: optional(flag),
     }),
     response: header({
       minOffset: optional(long),

@@ -1,15 +1,19 @@
 /** The servers of earlier releases run in the simulator, beside the present ones. */
+import { scryptSync } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemotingClient, signing } from '../../remoting/mod.ts';
 import { CLOSED, ClosedCluster } from '../../test/fakes/closed-cluster.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 import { checkOutEarlierRelease } from '../../test/processes/earlier-release.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
-import { ENCRYPTING, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
+import { ENCRYPTING, filesWith, KEY_PATH, keyLine } from '../../test/stores/keys.ts';
 import * as present from '../clusters/servers.ts';
+import type { Host } from '../host.ts';
 import { replay, seeds } from '../seeds.ts';
 import { loadCheckout } from './checkout.ts';
-import type { Version } from './cluster.ts';
+import { Cluster, ONE_CONTROLLER, type Version } from './cluster.ts';
 import type { FeatureName } from './features.ts';
 import { type LifeOptions, liveWholeLife } from './life.ts';
 import { modeNames } from './modes.ts';
@@ -148,3 +152,45 @@ test('an older broker admits nobody by an encrypted password, and loses none', (
     await restart(present, ENCRYPTING);
     expect((await it.send(shop, 'orders', address)).code).toBe(0);
   }));
+
+test('passwords get the derived key only when no replica runs 0.3, which keeps admitting its users', async () => {
+  const group = new Cluster(1, third.version, ONE_CONTROLLER);
+  const { simulation } = group;
+  group.requireUsers();
+  await group.begin();
+  const create = { code: brokerRequests.AUTH_CREATE_USER.code, fields: { username: 'shop' } };
+  const body = Buffer.from('{"password":"of-shop","userType":"Super"}');
+  await group.require('a user is created', () => group.ask(group.master, { ...create, body }));
+  const shop = signing(group.addHost('shop').boot(), { accessKey: 'shop', secretKey: 'of-shop' });
+  const upgrade = async (host: Host) => {
+    await group.stop(host);
+    await group.heal();
+  };
+  const expectAfterWait = async (encrypting: number) => {
+    await simulation.run(620_000);
+    expect(group.brokers.filter((one) => filesWith('~~~encrypted', one).length > 0)).toHaveLength(
+      encrypting,
+    );
+    for (const { name } of group.brokers) {
+      const asked = new RemotingClient(shop).call(`${name}:10911`, {
+        code: brokerRequests.GET_BROKER_CONFIG.code,
+      });
+      expect((await simulation.settle(asked)).code).toBe(0);
+    }
+  };
+  const [last, ...others] = group.brokers as [Host, Host, Host];
+  group.version = present;
+  for (const host of others) await upgrade(host);
+  await group.handOverTo(others[0]);
+  await expectAfterWait(0);
+  await upgrade(last);
+  await expectAfterWait(3);
+
+  // The step of the guide for a rollback.
+  const key = scryptSync('of-servers', 'gantry passwords', 32).toString('base64');
+  simulation.mounted.set(KEY_PATH, () => `none\n${key}`);
+  group.settings.push(ENCRYPTING);
+  group.version = third.version;
+  await upgrade(last);
+  await expectAfterWait(3);
+});

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { connect } from '../admin/mod.ts';
 import { withAdminWorld } from '../test/fakes/admin-world.ts';
+import { ADMIN, ClosedCluster, NAME_SERVER } from '../test/fakes/closed-cluster.ts';
 import { groupsOf } from './report.ts';
 import { hasOtherQueues, surveyRunning } from './running.ts';
 import { Survey } from './survey.ts';
@@ -48,3 +49,12 @@ test.each([
   );
   expect(found).toBe(isOther);
 });
+
+test('a secured group is not blocked because it hides the user of its servers', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const survey = new Survey();
+    const host = { name: 'm', address: '127.0.0.1', homeFolder: '/data', environment: {} };
+    await using connection = connect(cluster.runtimeOf(ADMIN), { nameServers: [NAME_SERVER] });
+    await surveyRunning(survey, connection, host);
+    expect(survey.findings.filter(({ verdict }) => verdict === 'blocks')).toEqual([]);
+  }));

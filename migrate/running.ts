@@ -9,6 +9,7 @@ import { judgeElectedGroups, judgeSyncMaster } from './copies.ts';
 import { judgeReportedDisk } from './disks.ts';
 import { addConsumerGroups, addTopics } from './entities.ts';
 import { judgeNameServer } from './files.ts';
+import { findHiddenUsers, withHiddenUser } from './server-user.ts';
 import { judgeBroker, judgeSettings } from './settings.ts';
 import type { Settings, Survey } from './survey.ts';
 
@@ -37,14 +38,14 @@ export async function surveyRunning(
     }
   };
   for (const address of nameServers) {
-    const asked = direct.nameServerConfig(address);
+    const asked = direct.nameServerConfig(address).then(withHiddenUser);
     await look(`name server ${address}`, asked, (source) => judgeNameServer(survey, source));
   }
   const listed = new Set<string>();
   for (const { brokerName, brokerId, address } of brokers) {
     connection.onProgress(`Asking ${address}`);
     await look(`${brokerName} ${address}`, direct.brokerConfig(address), async (source) => {
-      const settings = new Map(source.settings);
+      const settings = new Map([...source.settings, ...(await findHiddenUsers(direct, address))]);
       const isInContainer = settings.get('isInBrokerContainer') === 'true';
       settings.delete('isInBrokerContainer');
       const { config } = judgeBroker(survey, { ...source, settings }, { isInContainer });
@@ -69,8 +70,10 @@ export async function surveyRunning(
     config.enableControllerMode ? config.controllerAddr.map(formatAddress) : [],
   );
   for (const address of new Set(controllers)) {
-    await look(`controller ${address}`, direct.controllerConfig(address), (source) =>
-      judgeSettings(survey, controllerSchema, source),
+    await look(
+      `controller ${address}`,
+      direct.controllerConfig(address).then(withHiddenUser),
+      (source) => judgeSettings(survey, controllerSchema, source),
     );
   }
   await judgeElectedGroups(survey, direct);

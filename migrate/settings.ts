@@ -19,6 +19,7 @@ import { judgeImpliedProtection } from './implied-protection.ts';
 import { differingKeys } from './left-out.ts';
 import { judgePorts, judgeSharedKeys } from './members.ts';
 import { judgeSavedDefaults } from './saved-defaults.ts';
+import { judgeServerUser } from './server-user.ts';
 import type { Settings, Survey, SurveyedBroker } from './survey.ts';
 
 export interface Source {
@@ -135,6 +136,7 @@ export function judgeBroker(
   judgeSharedKeys(survey, source.subject, config);
   const broker = { config, settings, ...more };
   survey.brokers.push(broker);
+  if (source.isReplaced !== true) judgeServerUser(survey, config.brokerName);
   return broker;
 }
 

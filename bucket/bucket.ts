@@ -27,6 +27,23 @@ export interface Bucket {
   write(key: string, bytes: Buffer): Promise<void>;
   /** A missing object is not an error. */
   remove(key: string): Promise<void>;
+  /** Absent if the storage cannot have versions. */
+  readonly versions?: Versions | undefined;
+}
+
+/** An object that was removed from a bucket with versions. It is only hidden, and can be brought back. */
+export interface HiddenObject extends ListedObject {
+  readonly hiddenMs: number;
+  /** The marker that hides the object comes last. If it went first, the object would be back. */
+  readonly versionIds: readonly string[];
+}
+
+export interface Versions {
+  /** Whether hidden objects stay: the bucket has versions, and no lifecycle rule removes these. */
+  doHiddenStay(prefix: string): Promise<boolean>;
+  listHidden(prefix: string): AsyncIterable<readonly HiddenObject[]>;
+  /** Removes the listed versions for good. It never overrides an object lock. */
+  destroy(object: HiddenObject): Promise<void>;
 }
 
 /** The storage cannot be used. The message is shown in logs and statuses, so it has no credentials. */

@@ -1,3 +1,9 @@
 /** Objects in S3-compatible storage, reached through the `Runtime`. */
-export { type Bucket, BucketError, type ListedObject } from './bucket.ts';
+export {
+  type Bucket,
+  BucketError,
+  type HiddenObject,
+  type ListedObject,
+  type Versions,
+} from './bucket.ts';
 export { type BucketSettings, openBucket } from './opening.ts';

@@ -1,7 +1,7 @@
 /** Against a server that answers as each test says. `test/integration/s3-backups.test.ts` has a real one. */
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { keysAsJson, keysAsXml } from '../test/s3/key-answers.ts';
 import {
   type Answer,
@@ -75,28 +75,6 @@ test('a missing object is no failure, but a missing bucket is', async () => {
   expect(await bucket.find('1')).toBeUndefined();
   await bucket.remove('1');
   await expect(listAll(bucket)).rejects.toThrow('404 NoSuchBucket; create the bucket');
-});
-
-test.each([
-  [
-    'a rule for old versions',
-    accept(
-      '<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>',
-    ),
-    0,
-  ],
-  ['other rules', accept('<Expiration><Days>7</Days></Expiration>'), 1],
-  ['no rule', refuse(404, 'NoSuchLifecycleConfiguration'), 1],
-])('a bucket with versions and %s is checked once for keeping them', async (_, rules, count) => {
-  const hide: Answer = (response) =>
-    response.writeHead(204, { 'x-amz-delete-marker': 'true' }).end();
-  const { log, open, requests } = await serve(hide, rules, hide);
-  using warn = vi.spyOn(log, 'warn').mockReturnValue();
-  const bucket = await open();
-  for (const key of ['1', '2']) await bucket.remove(key);
-  const paths = requests.map(({ request }) => request.url);
-  expect(paths).toEqual(['/mq/a/b/1', '/mq/?lifecycle=', '/mq/a/b/2']);
-  expect(warn).toHaveBeenCalledTimes(count);
 });
 
 const PAGE = '<html><body>Please sign in</body></html>';

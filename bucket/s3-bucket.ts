@@ -18,6 +18,7 @@ import { type Bucket, BucketError, type ListedObject } from './bucket.ts';
 import type { KeySource } from './key-source.ts';
 import { type KeyParts, RenewedKeys } from './keys.ts';
 import { isBeyondObject, isMissingObject, Refusal, refusalOf, textOf } from './refusals.ts';
+import { S3Versions, type VersionRequest } from './s3-versions.ts';
 import { type Keys, signRequest } from './signing.ts';
 import {
   countListed,
@@ -56,6 +57,7 @@ export interface Account {
 }
 
 export class S3Bucket implements Bucket {
+  readonly versions: S3Versions;
   readonly #parts: KeyParts;
   readonly #account: Account;
   readonly #keys: RenewedKeys;
@@ -72,6 +74,11 @@ export class S3Bucket implements Bucket {
     this.#keys = new RenewedKeys(parts, account.source);
     this.#http = new HttpClient(parts, IDLE_CONNECTIONS_MAX);
     this.#url = account.url;
+    this.versions = new S3Versions({
+      folder: account.folder,
+      hasSeenVersions: () => this.#hasSeenVersions,
+      ask: (request, read) => this.#askVersions(request, read),
+    });
   }
 
   async *list(prefix: string): AsyncGenerator<ListedObject[]> {
@@ -127,27 +134,14 @@ export class S3Bucket implements Bucket {
   }
 
   async remove(key: string): Promise<void> {
-    const answer = await this.#attempt('remove', key, (whole) =>
-      this.#ask(whole, { method: 'DELETE' }),
-    );
-    if (answer?.headers['x-amz-delete-marker'] !== 'true' || this.#hasSeenVersions) return;
-    this.#hasSeenVersions = true;
-    await this.#warnIfVersionsStay();
+    await this.#attempt('remove', key, (whole) => this.#ask(whole, { method: 'DELETE' }));
   }
 
-  /**
-   * Versions are not removed here: they are the owner's protection against a wrong removal, and the
-   * removal of a version does not reach a replica of the bucket.
-   */
-  async #warnIfVersionsStay(): Promise<void> {
-    const url = new URL(`${this.#url}/?lifecycle=`);
-    const request = { url, method: 'GET', headers: {}, body: NO_BODY };
-    const answer = await this.#sendSigned(request).catch(() => undefined);
-    if (answer?.status === 200 && textOf(answer, 'NoncurrentVersionExpiration') !== '') return;
-    this.#parts.runtime.log.warn('The bucket has versions, so removed objects may stay for ever', {
-      bucket: this.#url,
-      expected:
-        'a lifecycle rule with NoncurrentVersionExpiration, and the right to read the rules',
+  #askVersions<T>({ key, method, query, verb }: VersionRequest, read: (answer: HttpAnswer) => T) {
+    return this.#attempt(verb, key, async (whole) => {
+      const path = method === 'GET' ? '' : escapePath(whole);
+      const url = new URL(`${this.#url}/${path}?${new URLSearchParams(query)}`);
+      return read(await this.#sendSigned({ url, method, headers: {}, body: NO_BODY }));
     });
   }
 
@@ -172,6 +166,7 @@ export class S3Bucket implements Bucket {
     const answer = await this.#sendSigned({ url, headers: {}, body: NO_BODY, ...asked });
     if (answer.status < 300) {
       this.#hasSucceeded = true;
+      this.#hasSeenVersions ||= (answer.headers['x-amz-version-id'] ?? 'null') !== 'null';
       return answer;
     }
     if (asked.headers?.['range'] !== undefined && isBeyondObject(answer)) return answer;

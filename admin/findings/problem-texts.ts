@@ -165,6 +165,13 @@ export const problemTexts = {
     advice:
       'Some messages may not be restorable. Follow the message, or check the bucket, its keys and the network.',
   },
+  expiredObjectsStay: {
+    severity: 'warning',
+    summary:
+      'Expired messages of {brokerName} may stay in a bucket with versions, says {address}: {error}',
+    advice:
+      'Give the bucket a lifecycle rule for noncurrent versions, or allow s3:ListBucketVersions and s3:DeleteObjectVersion. Both need s3:GetLifecycleConfiguration. Locked objects go when their lock ends.',
+  },
   tierFailing: {
     severity: 'warning',
     summary: 'Tiered storage fails for {brokerName} at {address}: {error}',
@@ -212,7 +219,7 @@ export const problemTexts = {
     severity: 'warning',
     summary: 'The broker of {brokerName} at {address} has passwords under a lost key: {error}',
     advice:
-      'Set the passwords again, and drop second ones. For users without a password, use --drop-password.',
+      'Add the key, or set the passwords again and drop second ones. For users without a password, use --drop-password.',
   },
   figuresMissing: {
     severity: 'warning',

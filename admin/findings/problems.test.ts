@@ -169,6 +169,7 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ master: tiered({ dueTimestamp: NOW - HOUR_MS / 4 }), replica: tiered({ dueTimestamp: 1 }) }],
   [{ master: tiered({ dueTimestamp: NOW - HOUR_MS }) }, 'tierUploadOverdue'],
   [{ replica: { backupFailure: 'the bucket is away' } }, 'backupFailing'],
+  [{ master: { versionsProblem: 'no right' } }, 'expiredObjectsStay'],
   [{ replica: tiered({ failure: 'the bucket is away' }) }, 'tierFailing'],
   [{ master: tiered({ borrowedFiles: 2 }) }, 'tierBorrowed'],
   [{ master: { ...tiered({}), state: 'read only', isClosed: true } }, 'servesHistory'],

@@ -44,6 +44,7 @@ export function findServerProblems(
       ...group.replicas.flatMap(diskProblems),
       ...group.replicas.flatMap(keyProblems),
       ...group.replicas.flatMap(backupProblems),
+      ...group.replicas.flatMap(hiddenObjectProblems),
       ...group.replicas.flatMap((replica) => tierProblems(topology, replica)),
       ...transactionProblems(group),
       ...electionProblems(topology, brokerName),
@@ -155,6 +156,11 @@ function keyProblems({ address, keyProblem }: Replica): Problem[] {
 function backupProblems({ address, backupFailure, error }: Replica): Problem[] {
   if (backupFailure === undefined || error !== null) return [];
   return [['backupFailing', { address, error: backupFailure }]];
+}
+
+function hiddenObjectProblems({ address, error, versionsProblem }: Replica): Problem[] {
+  if (versionsProblem === undefined || error !== null) return [];
+  return [['expiredObjectsStay', { address, error: versionsProblem }]];
 }
 
 function readOnlyKindOf({ isClosed, tier }: Replica): ProblemKind {

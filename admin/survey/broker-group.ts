@@ -144,6 +144,7 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     aging: findAging(info),
     keyProblem: findKeyProblem(info),
     backupFailure: info?.get('backupFailure'),
+    versionsProblem: info?.get('tierVersionsProblem') ?? info?.get('backupVersionsProblem'),
     transactions: findTransactionFacts(info),
     retention: retentionFactsOf(info),
     ...(tier && { tier }),

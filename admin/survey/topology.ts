@@ -83,6 +83,8 @@ export interface Replica extends Server, BrokerFigures {
   readonly tier?: TierFacts;
   /** Why this broker's last attempt at a backup failed. */
   readonly backupFailure?: string | undefined;
+  /** Why expired objects stay in a bucket with versions. */
+  readonly versionsProblem?: string | undefined;
   readonly transactions?: TransactionFacts | undefined;
   /** It names groups and topics, which not every person may see. */
   readonly retention?: RetentionFacts;

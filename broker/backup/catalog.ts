@@ -159,7 +159,10 @@ export async function listParts(
 }
 
 /** Lists the backups of a group, or of all clusters with the name `of`. The oldest comes first. */
-export async function listBackups(bucket: Bucket, of: Origin | string): Promise<Backup[]> {
+export async function listBackups(
+  bucket: Pick<Bucket, 'list'>,
+  of: Origin | string,
+): Promise<Backup[]> {
   const folder = typeof of === 'string' ? `${of}/backups/` : folderOf('backups', of);
   const backups: Backup[] = [];
   for await (const page of bucket.list(folder)) {

@@ -46,6 +46,7 @@ export function encryptedBucket(
       }
     },
     remove: (name) => bucket.remove(name),
+    versions: bucket.versions,
   };
 }
 

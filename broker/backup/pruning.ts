@@ -2,13 +2,14 @@
  * Removes backups. It never reads an object, so it needs no encryption key. Manifests are removed
  * first, so that an interruption leaves no manifest without its parts.
  */
-import type { Bucket } from '../../bucket/mod.ts';
+import type { Bucket, HiddenObject } from '../../bucket/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import {
   type Backup,
   backupKey,
   folderOf,
   keyIdOfObject,
+  listBackups,
   listParts,
   neededKeyIds,
   type Origin,
@@ -33,6 +34,37 @@ export async function removeExpired(
   const kept = backups.filter((backup) => !removed.has(backup));
   if (removed.size > 0) await removeUnusedCompacted(bucket, origin, kept);
   return kept;
+}
+
+/**
+ * Returns a function that picks the hidden objects which `removeExpired` would remove if they were not
+ * hidden. So a backup that somebody else has hidden lasts as long as any other.
+ */
+export function pickExpiredIn(
+  bucket: Pick<Bucket, 'list' | 'versions'>,
+  origin: Origin,
+  days: number,
+  cutoffMs: (ageMs: number) => number,
+) {
+  const withHidden = {
+    async *list(prefix: string) {
+      yield* bucket.list(prefix);
+      yield* bucket.versions?.listHidden(prefix) ?? [];
+    },
+  };
+  let backups: Backup[] | undefined;
+  return async (objects: readonly HiddenObject[]): Promise<HiddenObject[]> => {
+    backups ??= await listBackups(withHidden, origin);
+    const expired = new Set<string>();
+    const trial = {
+      async *list(prefix: string) {
+        yield await Promise.resolve(objects.filter(({ key }) => key.startsWith(prefix)));
+      },
+      remove: (key: string) => Promise.resolve(void expired.add(key)),
+    };
+    await removeExpired(trial, origin, { backups, days }, cutoffMs);
+    return objects.filter(({ key }) => expired.has(key));
+  };
 }
 
 /** Removes the objects that need this key (`none`: unencrypted ones). Returns the other backups. */

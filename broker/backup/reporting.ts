@@ -5,7 +5,7 @@ import type { ScheduledBackups } from './scheduled-backups.ts';
 
 type State = Pick<
   ScheduledBackups,
-  'dueMs' | 'failure' | 'failures' | 'known' | 'missingKey' | 'takenMs' | 'windows'
+  'dueMs' | 'failure' | 'failures' | 'hidden' | 'known' | 'missingKey' | 'takenMs' | 'windows'
 >;
 
 export function observeBackups(metrics: BrokerMeter, clock: Clock, backups: State): void {
@@ -22,6 +22,7 @@ export function observeBackups(metrics: BrokerMeter, clock: Clock, backups: Stat
 export function backupInfo({
   dueMs,
   failure,
+  hidden,
   known,
   missingKey,
   windows,
@@ -29,6 +30,7 @@ export function backupInfo({
   const entries = Object.entries({
     backupDueTimestamp: Number.isFinite(dueMs) ? dueMs : undefined,
     backupFailure: failure ?? missingKey,
+    backupVersionsProblem: hidden.problem,
     backupWindows: windows?.length,
     backupLastTimestamp: known?.last?.timeMs,
     backupLastBytes: known?.last?.addedBytes,

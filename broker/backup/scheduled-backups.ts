@@ -12,10 +12,11 @@ import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { nextScheduled, parseTime, showTime } from '../options/times.ts';
 import type { BackupKeys } from './backup-keys.ts';
-import { type Backup, listBackups, neededKeyIds, type Origin } from './catalog.ts';
+import { type Backup, folderOf, listBackups, neededKeyIds, type Origin } from './catalog.ts';
 import { type Window, windowsOf } from './coverage.ts';
+import { HiddenObjects } from './hidden-objects.ts';
 import type { FolderOwner } from './owner.ts';
-import { removeExpired } from './pruning.ts';
+import { pickExpiredIn, removeExpired } from './pruning.ts';
 
 const TICK_MS = 1000;
 /** The maximum pause between attempts. The pause doubles while attempts fail or a backup stays due. */
@@ -24,6 +25,8 @@ const PAUSE_MS_MAX = 30_000;
 const CLOCK_ERROR_MS_MAX = 5 * 60_000;
 const DAY_MS = 86_400_000;
 const NEVER = Number.POSITIVE_INFINITY;
+const NO_PRUNING =
+  'Pruned backups are only hidden, and with backupPruning=false brokers remove nothing';
 const EXPECTED = [BucketError, StoreError, DiskError, NetworkError, RemoteRefusal, Failure];
 
 export interface ScheduleParts {
@@ -60,6 +63,7 @@ export interface Known {
 }
 
 export class ScheduledBackups {
+  readonly hidden: HiddenObjects;
   readonly #parts: ScheduleParts;
   readonly #stopping = new AbortController();
   #startMs: number;
@@ -82,6 +86,7 @@ export class ScheduledBackups {
 
   constructor(parts: ScheduleParts) {
     this.#parts = parts;
+    this.hidden = new HiddenObjects(parts, parts.cutoffMs);
     this.#startMs = parts.clock.wallMs();
   }
 
@@ -194,7 +199,8 @@ export class ScheduledBackups {
     const backups = await listBackups(bucket, origin);
     await owner.check(bucket, backups);
     this.#note(backups);
-    if (!(this.#isDue || this.failure !== undefined) || !(await isChosen())) return;
+    if (!this.#isDue && this.failure === undefined) return;
+    if (!(await isChosen())) return this.hidden.leave();
     signal.throwIfAborted();
     if (this.#isDue) {
       const backup = await take(bucket, backups, signal);
@@ -203,8 +209,21 @@ export class ScheduledBackups {
       backups.push(backup);
       this.#note(backups);
     }
-    if (!config.backupPruning || !(await owner.mayPrune(bucket, backups))) return;
+    if (!config.backupPruning) return this.#sweep(bucket, NO_PRUNING);
+    if (!(await owner.mayPrune(bucket, backups))) return;
     await this.#prune(bucket, backups);
+    await this.#sweep(bucket);
+  }
+
+  #sweep(bucket: Bucket, whyKept?: string): Promise<void> {
+    const { config, cutoffMs, origin } = this.#parts;
+    return this.hidden.sweep({
+      whyKept,
+      versions: bucket.versions,
+      // The manifests go last, because they show that compacted copies have expired.
+      folders: (['compacted', 'log', 'backups'] as const).map((kind) => folderOf(kind, origin)),
+      findExpired: pickExpiredIn(bucket, origin, config.backupRetentionDays, cutoffMs),
+    });
   }
 
   async #prune(bucket: Bucket, backups: readonly Backup[]): Promise<void> {

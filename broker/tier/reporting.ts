@@ -19,6 +19,8 @@ export interface TierState {
   readonly lookups: Readonly<Record<'hits' | 'misses', number>>;
   readonly failures: number;
   readonly failure: string | undefined;
+  /** Why expired objects stay in a bucket with versions. */
+  readonly versionsProblem: string | undefined;
 }
 
 export function observeTier(metrics: BrokerMeter, clock: Clock, state: () => TierState): void {
@@ -54,6 +56,7 @@ export function tierInfo(state: TierState): Record<string, string> {
     tierCacheHits: state.lookups.hits,
     tierCacheMisses: state.lookups.misses,
     tierFailure: state.failure,
+    tierVersionsProblem: state.versionsProblem,
   });
   return Object.fromEntries(
     entries.flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),

@@ -7,9 +7,10 @@
  */
 import { type Bucket, BucketError, type BucketSettings } from '../../bucket/mod.ts';
 import type { TieredFile } from '../../protocol/bodies/mod.ts';
-import { type Clock, prepareToFreeBuffers, type Runtime } from '../../runtime/mod.ts';
+import { type Clock, prepareToFreeBuffers, type Runtime, sleep } from '../../runtime/mod.ts';
 import type { ConsumeQueue, QueueStore, RetentionStore } from '../../store/mod.ts';
 import { tierFolderOf } from '../backup/catalog.ts';
+import { HiddenObjects, type Sweep } from '../backup/hidden-objects.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { NO_KEY } from '../keys/key.ts';
@@ -26,6 +27,7 @@ import { LightHistory } from './light-history.ts';
 import { LightReads } from './light-reads.ts';
 import type { ReadHistory } from './log-order.ts';
 import { workAsMaster } from './master-work.ts';
+import { pickUnneeded } from './owning/hidden-packs.ts';
 import { listMarks } from './owning/owner-marks.ts';
 import { PastEnds } from './past-ends.ts';
 import type { ReadJob, ReadOutcome } from './read-job.ts';
@@ -41,6 +43,7 @@ import { Uploads } from './uploads.ts';
 
 /** The share of the cache for light queues. */
 const LIGHT_SHARE = 0.125;
+const SWEEP_CHECK_MS = 60_000;
 const NO_BUCKET =
   'Cannot use tiered storage: the group has tiered files, but tierEndpoint is empty. Set it, or give the files up with tierRetentionHours=0';
 
@@ -80,6 +83,7 @@ export class Tiering {
   readonly #history: History;
   readonly #retention: TierRetention;
   readonly #failures: TierFailures;
+  readonly #hidden: HiddenObjects;
   readonly #reads: TieredReads;
   /** Undefined unless messages are served from tiered storage. */
   search: TieredSearch | undefined;
@@ -96,6 +100,7 @@ export class Tiering {
   /** The background work as master. A new run waits for the last one: they share a temporary file. */
   #work: Promise<unknown> = Promise.resolve();
   #removalChecks: Promise<void> | undefined;
+  #sweeps: Promise<void> | undefined;
   /** Cached totals, and the list of files that they were computed from. */
   #totals: { readonly of: readonly TieredFile[]; readonly sums: Totals } | undefined;
 
@@ -103,6 +108,7 @@ export class Tiering {
     const { catalog, config, keys, onLoaded, open, role, runtime, store, threads, topics } = parts;
     this.#parts = parts;
     this.#failures = new TierFailures(runtime);
+    this.#hidden = new HiddenObjects(runtime, (ageMs) => store.expiry.cutoffMs(ageMs));
     this.#retention = new TierRetention({ config, store, topics });
     this.#bucket = new SharedBucket(
       () => open?.(this.#stopping.signal) ?? Promise.reject(new BucketError(NO_BUCKET)),
@@ -172,6 +178,7 @@ export class Tiering {
     this.#stopping.abort();
     await this.#work;
     await this.#removalChecks;
+    await this.#sweeps;
   }
 
   #useIfNeeded(): void {
@@ -182,6 +189,31 @@ export class Tiering {
     observeTier(metrics, runtime.clock, () => this.#state());
     this.#work = this.#uploads.removeTemporaryFile().catch(this.#onReadFailure);
     if (!this.#retention.isOff) this.#serve();
+    if (config.tierEndpoint !== '') this.#sweeps = this.#sweepVersions().catch(this.#onReadFailure);
+  }
+
+  /** A standby sweeps too, because the removal of a version does not reach a replica of the bucket. */
+  async #sweepVersions(): Promise<never> {
+    const { catalog, config, oldestBackupMs, role, runtime } = this.#parts;
+    const folder = tierFolderOf(config);
+    const findExpired: Sweep['findExpired'] = (objects) => {
+      const known = {
+        catalog,
+        folder,
+        isOff: this.#retention.isOff,
+        oldestBackupMs: oldestBackupMs(),
+      };
+      return Promise.resolve(this.#isCatalogCurrent ? pickUnneeded(known, objects) : []);
+    };
+    for (;;) {
+      await sleep(runtime.clock, SWEEP_CHECK_MS, this.#stopping.signal);
+      if (!role.isMaster && !role.isStandby) this.#hidden.leave();
+      else if (this.#isCatalogCurrent) {
+        // Uploads and readers report a bucket that cannot be opened.
+        const bucket = await this.#bucket.open().catch(() => undefined);
+        await this.#hidden.sweep({ versions: bucket?.versions, folders: [folder], findExpired });
+      }
+    }
   }
 
   #serve(): void {
@@ -241,11 +273,16 @@ export class Tiering {
     this.#removalChecks = check.run(this.#stopping.signal);
   }
 
-  readonly #requireFiles = (): readonly TieredFile[] => {
-    const { catalog, journal, role, store } = this.#parts;
+  get #isCatalogCurrent(): boolean {
+    const { journal, role, store } = this.#parts;
     // Use `withoutEnding`: a load is background work, but may begin inside `store.whenLoaded`.
-    const isCurrent = () => journal.isInstalled && !journal.needsSnapshot;
-    if (role.isMaster || store.withoutEnding(isCurrent)) return catalog.filesInUse;
+    return (
+      role.isMaster || store.withoutEnding(() => journal.isInstalled && !journal.needsSnapshot)
+    );
+  }
+
+  readonly #requireFiles = (): readonly TieredFile[] => {
+    if (this.#isCatalogCurrent) return this.#parts.catalog.filesInUse;
     throw new BucketError('Cannot read tiered messages: this replica is catching up');
   };
 
@@ -307,6 +344,7 @@ export class Tiering {
       lookups: { hits: count('hits'), misses: count('misses') },
       failures: this.#failures.count,
       failure: this.#failures.reason,
+      versionsProblem: this.#hidden.problem,
     };
   }
 }

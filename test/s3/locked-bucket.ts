@@ -38,7 +38,14 @@ export async function createLockedBucket({ client }: Seaweed, folder: string): P
   return new S3mini({ ...credentials, endpoint, region });
 }
 
-async function put(url: URL, body: string): Promise<void> {
+/** A bucket with versions and no lock. */
+export async function createVersionedBucket({ client }: Seaweed, name: string): Promise<S3mini> {
+  const endpoint = `${client.endpoint.origin}/${name}`;
+  await put(new URL(endpoint), '');
+  return new S3mini({ ...credentials, endpoint, region });
+}
+
+export async function put(url: URL, body: string): Promise<void> {
   const { host, hostname, pathname: path, protocol, searchParams } = url;
   const signer = new SignatureV4({ service: 's3', region, credentials, sha256: Sha256 as never });
   const place = { protocol, hostname, path, query: Object.fromEntries(searchParams) };

@@ -1,5 +1,5 @@
 /** A bucket in memory, which the processes of a simulation share. */
-import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import { type Bucket, BucketError, type Versions } from '../../bucket/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 
 const PAGE_OBJECTS = 3;
@@ -21,6 +21,8 @@ export type BucketFault = (typeof BUCKET_FAULTS)[number];
 
 export class MemoryBucket {
   readonly objects = new Map<string, { bytes: Buffer; writtenMs: number }>();
+  /** If set, the bucket has versions and no lifecycle rule, and keeps removed objects here. */
+  hidden: Map<string, { bytes: Buffer; writtenMs: number; hiddenMs: number }> | undefined;
   /** Every write, with the name of its writer. */
   readonly writes: { readonly by: string; readonly key: string; readonly bytes: number }[] = [];
   /** Requests for which this is true fail. */
@@ -76,7 +78,38 @@ export class MemoryBucket {
           writes.push({ by, key, bytes: copy.length });
         });
       },
-      remove: (key) => change('remove', key, () => void objects.delete(key)),
+      remove: (key) => change('remove', key, () => this.remove(key, clock.wallMs())),
+      versions: this.#versionsWith(pass),
+    };
+  }
+
+  remove(key: string, hiddenMs: number): void {
+    const object = this.objects.get(key);
+    if (object !== undefined) this.hidden?.set(key, { ...object, hiddenMs });
+    this.objects.delete(key);
+  }
+
+  #versionsWith(pass: (verb: keyof Bucket, key: string) => Promise<unknown>): Versions {
+    const listHidden = (prefix: string) =>
+      [...(this.hidden ?? [])]
+        .filter(([key]) => key.startsWith(prefix) && !this.objects.has(key))
+        .map(([key, { bytes, ...times }]) => ({
+          key,
+          bytes: bytes.length,
+          ...times,
+          versionIds: [],
+        }));
+    return {
+      doHiddenStay: () => Promise.resolve(this.hidden !== undefined),
+      async *listHidden(prefix) {
+        await pass('list', prefix);
+        const all = listHidden(prefix);
+        while (all.length > 0) yield all.splice(0, PAGE_OBJECTS);
+      },
+      destroy: async ({ key }) => {
+        await pass('versions', key);
+        this.hidden?.delete(key);
+      },
     };
   }
 }

@@ -124,6 +124,10 @@ export const CHINESE_PROBLEMS = {
     '{brokerName} 的节点 {address} 备份失败：{error}',
     '部分消息可能无法恢复。请按提示处理，或检查存储桶、其密钥和网络。',
   ],
+  expiredObjectsStay: [
+    '{brokerName} 的节点 {address} 报告，过期消息可能留在启用了版本控制的存储桶中：{error}',
+    '请为存储桶添加针对非当前版本的生命周期规则，或授予 s3:ListBucketVersions 和 s3:DeleteObjectVersion。两种做法都需要 s3:GetLifecycleConfiguration。被锁定的对象会在锁定结束后删除。',
+  ],
   tierFailing: [
     '{brokerName} 的节点 {address} 分层存储出错：{error}',
     '消费旧消息可能需要等待，磁盘也可能写满。请按提示处理，或检查存储桶、其密钥和网络。',
@@ -154,7 +158,7 @@ export const CHINESE_PROBLEMS = {
   ],
   keyLost: [
     '{brokerName} 的节点 {address} 有密码使用了已丢失的密钥：{error}',
-    '请重新设置密码，并删除第二密码。对没有密码的用户，请使用 --drop-password。',
+    '请补上该密钥，或重新设置密码并删除第二密码。对没有密码的用户，请使用 --drop-password。',
   ],
   figuresMissing: [
     '无法读取 {brokerName} 的主题和消费者组：{error}',

@@ -12,6 +12,7 @@ import { isExpected } from '../faults/expected-exits.ts';
 import type { Host } from '../host.ts';
 import { Simulation } from '../simulation.ts';
 import { type ModeName, modes } from './modes.ts';
+import { ServerUser, SIGNING_IN } from './server-user.ts';
 import { Violation } from './violation.ts';
 
 export const GROUP = 'group';
@@ -121,6 +122,10 @@ export class Cluster {
   readonly #controllers = new Map<Host, { readonly life: number; readonly server: Controller }>();
   /** The user of all clients, if brokers check users. */
   admin: typeof ADMIN | undefined;
+  readonly serverUser = new ServerUser();
+  /** The settings with which all servers sign in to each other, also those outside the group. */
+  signingIn: readonly string[] = [];
+  #names: Host | undefined;
   readonly #ofOperator: Runtime;
   #operator: RemotingClient;
   readonly #hosts: Host[] = [];
@@ -150,10 +155,17 @@ export class Cluster {
     this.admin = ADMIN;
     this.#operator = new RemotingClient(signing(this.#ofOperator, ADMIN));
     this.settings.push(...CLOSED);
-    for (const host of this.controllers.filter(({ isRunning }) => isRunning)) {
-      host.kill();
-      this.startController(host);
-    }
+    this.#restartControllers();
+  }
+
+  /** Call it before a broker starts. */
+  requireServerUser(): void {
+    this.serverUser.mount(this.simulation);
+    this.signingIn = SIGNING_IN;
+    this.settings.push(...SIGNING_IN);
+    this.#restartControllers();
+    this.#names?.kill();
+    this.#startNameServer();
   }
 
   addHost(name: string): Host {
@@ -169,13 +181,8 @@ export class Cluster {
       this.controllers = CONTROLLERS.map((name) => this.addHost(name));
       for (const host of this.controllers) this.startController(host);
     } else if (mode === 'configured') {
-      const names = this.addHost('names');
-      names.start(
-        present.nameServerProgram(names, [
-          'supportActingMaster=true',
-          'scanNotActiveBrokerInterval=500',
-        ]),
-      );
+      this.#names = this.addHost('names');
+      this.#startNameServer();
     }
   }
 
@@ -279,13 +286,22 @@ export class Cluster {
   /** Starts a broker that is not in the group. */
   startOutside(name: string, more: readonly string[]): Host {
     const host = this.addHost(name);
-    host.start(this.version.brokerProgram(host, [...settings, ...more], undefined, this.bucket));
+    host.start(
+      this.version.brokerProgram(
+        host,
+        [...settings, ...this.signingIn, ...more],
+        undefined,
+        this.bucket,
+      ),
+    );
     return host;
   }
 
   /** The settings that say who elects the master. */
   protected modeOf(host: Host): readonly string[] {
-    return modes[this.modeName].settingsOf(this, host);
+    // A converted group keeps its name server, by which it knows its own backups.
+    const names = this.#names === undefined ? [] : ['namesrvAddr=names:9876'];
+    return [...names, ...modes[this.modeName].settingsOf(this, host)];
   }
 
   /** The first days of the group. With controllers it grows from one broker to three. */
@@ -306,7 +322,7 @@ export class Cluster {
   startController(host: Host): void {
     const onStarted = (server: Controller) =>
       this.#controllers.set(host, { life: host.lives, server });
-    const access = this.admin && CLOSED;
+    const access = [...(this.admin ? CLOSED : []), ...this.signingIn];
     host.start(this.version.controllerProgram(host, this.controllers, onStarted, access));
   }
 
@@ -403,6 +419,18 @@ export class Cluster {
   ): Promise<void> {
     const [unmet] = await unmetDemands(this.simulation, [{ what, isMet }], limitMs, this.checkMs);
     if (unmet !== undefined) throw new Violation(unmet);
+  }
+
+  #restartControllers(): void {
+    for (const host of this.controllers.filter(({ isRunning }) => isRunning)) {
+      host.kill();
+      this.startController(host);
+    }
+  }
+
+  #startNameServer(): void {
+    const own = ['supportActingMaster=true', 'scanNotActiveBrokerInterval=500'];
+    this.#names?.start(present.nameServerProgram(this.#names, [...own, ...this.signingIn]));
   }
 
   get #againstLoss(): string[] {

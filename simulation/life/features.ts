@@ -15,10 +15,12 @@ import { LockModel } from './models/lock-model.ts';
 import { MessageModel } from './models/message-model.ts';
 import type { Model } from './models/model.ts';
 import { MoveModel } from './models/move-model.ts';
+import { PasswordKeyModel } from './models/password-key-model.ts';
 import { PopModel } from './models/pop-model.ts';
 import { PriorityModel } from './models/priority-model.ts';
 import { ADMIN_REQUESTS, CLEANUP_REQUESTS, RequestModel } from './models/request-model.ts';
 import { ResetModel } from './models/reset-model.ts';
+import { StrangerModel } from './models/stranger-model.ts';
 import { type Stream, streams } from './models/streams.ts';
 import { TenantModel } from './models/tenant-model.ts';
 import { TIERING, TierModel } from './models/tier-model.ts';
@@ -42,6 +44,8 @@ export interface Feature {
   readonly needs?: Need | readonly Need[];
   /** The brokers check users, and all clients sign. */
   readonly isClosed?: boolean;
+  /** All servers have the servers' user, and sign in to each other. */
+  readonly signsIn?: boolean;
   /** It does not work in a group of one broker. */
   readonly needsReplica?: true;
   /** It keeps the log beyond the retention time. */
@@ -183,6 +187,17 @@ const table = {
     settings: [WITH_SERVER_USER],
     newSettings: [ENCRYPTING],
     create: (stage, earlier) => new EncryptionModel(stage, earlier),
+  },
+  'servers sign in': {
+    signsIn: true,
+    needs: 'present version',
+    create: (stage) => new StrangerModel(stage),
+  },
+  'password keys': {
+    oneIn: 6,
+    signsIn: true,
+    needs: 'present version',
+    create: (stage, earlier) => new PasswordKeyModel(stage, earlier),
   },
   tracing: { oneIn: 8, newSettings: TRACING, create: (stage) => new TracingModel(stage) },
   'tiered storage': {

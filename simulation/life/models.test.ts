@@ -1,10 +1,13 @@
 /** The models reach the states that they are made for, and can fail. */
 import { afterEach, expect, test, vi } from 'vitest';
+import { PasswordKeys } from '../../broker/keys/password-keys.ts';
 import { KeyFile } from '../../broker/mod.ts';
+import { ReplicaGate } from '../../broker/replication/replica-gate.ts';
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { liveWholeLife } from './life.ts';
 import type { EncryptionModel } from './models/encryption-model.ts';
+import type { PasswordKeyModel } from './models/password-key-model.ts';
 import type { PriorityModel } from './models/priority-model.ts';
 
 afterEach(() => void vi.restoreAllMocks());
@@ -51,6 +54,27 @@ test('keys are dropped during a life, and the check fails if they are not used',
   expect((models.get('encryption') as EncryptionModel).dropped).toBeGreaterThan(0);
   vi.spyOn(KeyFile.prototype, 'require').mockReturnValue(undefined);
   expect((await live()).violation).toContain('the bucket has plain text');
-  vi.spyOn(KeyFile.prototype, 'current', 'get').mockReturnValue(undefined);
+});
+
+test("the servers' password changes during a life, and the check fails if it gives no key", async () => {
+  const live = () =>
+    liveWholeLife(1, ['many faults at once'], {
+      features: ['backups', 'password keys'],
+    });
+  const { models, violation } = await live();
+  expect(violation).toBeUndefined();
+  expect((models.get('password keys') as PasswordKeyModel).dropped).toBeGreaterThan(0);
+  vi.spyOn(PasswordKeys.prototype, 'current', 'get').mockReturnValue(undefined);
   expect((await live()).violation).toContain('has a password in');
+});
+
+test('the check fails if a stranger can copy the log', async () => {
+  vi.spyOn(ReplicaGate.prototype, 'accept').mockImplementation((connection, admit) =>
+    admit(connection),
+  );
+  const { violation } = await liveWholeLife(1, ['many faults at once'], {
+    mode: 'configured',
+    features: ['servers sign in'],
+  });
+  expect(violation).toContain('answers a stranger');
 });

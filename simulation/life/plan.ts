@@ -71,7 +71,8 @@ export function drawFeatures(seed: number, mode: ModeName, steps: readonly Step[
     const isInvited = prng.chance(1, 2) && invited.includes(name);
     return prng.chance(1, features[name].oneIn ?? FEATURE_ONE_IN) || isInvited;
   });
-  if (drawn.includes('encryption') && seed % 2 === 0) drawn.push('backups');
+  const hasKeys = drawn.includes('encryption') || drawn.includes('password keys');
+  if (hasKeys && seed % 2 === 0) drawn.push('backups');
   // An acting master needs something to pass on.
   return drawn.includes('acting master') ? [...drawn, 'delayed'] : drawn;
 }

@@ -145,6 +145,7 @@ export class TwoSites extends Site {
     const { standby } = this;
     if (this.admin !== undefined) standby.requireUsers();
     Object.assign(standby, { bucket, flushIntervalCommitLog, isMetered, newSettings, settings });
+    standby.signingIn = this.signingIn;
     standby.reliesOnDefaults = this.reliesOnDefaults;
     this.open(layout.east, 'c');
     if (layout.isStandbyLate) {

@@ -57,6 +57,7 @@ export class World {
     this.cluster = cluster;
     this.earlier = earlier;
     if (names.some((name) => features[name].isClosed)) cluster.requireUsers();
+    if (names.some((name) => features[name].signsIn)) cluster.requireServerUser();
     this.stage = new Stage(cluster);
     this.stage.trustsTimeouts = names.includes('timeouts taken for success');
     this.isTiered = names.includes('tiered storage');

@@ -79,7 +79,7 @@ export class MemoryBucket {
         });
       },
       remove: (key) => change('remove', key, () => this.remove(key, clock.wallMs())),
-      versions: this.#versionsWith(pass),
+      versions: versionsOf(this, pass),
     };
   }
 
@@ -88,30 +88,33 @@ export class MemoryBucket {
     if (object !== undefined) this.hidden?.set(key, { ...object, hiddenMs });
     this.objects.delete(key);
   }
+}
 
-  #versionsWith(pass: (verb: keyof Bucket, key: string) => Promise<unknown>): Versions {
-    const listHidden = (prefix: string) =>
-      [...(this.hidden ?? [])]
-        .filter(([key]) => key.startsWith(prefix) && !this.objects.has(key))
-        .map(([key, { bytes, ...times }]) => ({
-          key,
-          bytes: bytes.length,
-          ...times,
-          versionIds: [],
-        }));
-    return {
-      doHiddenStay: () => Promise.resolve(this.hidden !== undefined),
-      async *listHidden(prefix) {
-        await pass('list', prefix);
-        const all = listHidden(prefix);
-        while (all.length > 0) yield all.splice(0, PAGE_OBJECTS);
-      },
-      destroy: async ({ key }) => {
-        await pass('versions', key);
-        this.hidden?.delete(key);
-      },
-    };
-  }
+function versionsOf(
+  bucket: MemoryBucket,
+  pass: (verb: keyof Bucket, key: string) => Promise<unknown>,
+): Versions {
+  const listHidden = (prefix: string) =>
+    [...(bucket.hidden ?? [])]
+      .filter(([key]) => key.startsWith(prefix) && !bucket.objects.has(key))
+      .map(([key, { bytes, ...times }]) => ({
+        key,
+        bytes: bytes.length,
+        ...times,
+        versionIds: [],
+      }));
+  return {
+    doHiddenStay: () => Promise.resolve(bucket.hidden !== undefined),
+    async *listHidden(prefix) {
+      await pass('list', prefix);
+      const all = listHidden(prefix);
+      while (all.length > 0) yield all.splice(0, PAGE_OBJECTS);
+    },
+    destroy: async ({ key }) => {
+      await pass('versions', key);
+      bucket.hidden?.delete(key);
+    },
+  };
 }
 
 function spoiled(part: Buffer, fault: BucketFault | undefined): Buffer | undefined {

@@ -1,9 +1,12 @@
 /** What operators do to a group, as the guides describe it. */
+
 import { controllerRequests } from '../../../protocol/mod.ts';
 import { assert } from '../../../runtime/mod.ts';
+import { ENCRYPTING, KEY_PATH } from '../../../test/stores/keys.ts';
 import type { Host } from '../../host.ts';
 import { ASYNC, type Cluster, GROUP, IMPLIED, quorumOf } from '../cluster.ts';
 import { type ModeName, promote, stopClients } from '../modes.ts';
+import { derivedKeyFile } from '../server-user.ts';
 import type { World } from '../world.ts';
 import { CONFIGURED, CONTROLLERS, DLEDGER, type Faults, roles, servers, wait } from './fault.ts';
 
@@ -123,6 +126,7 @@ export const operations = {
       assert(earlier !== undefined, 'a version to roll back to');
       await world.beforeRollback();
       const roll = async (): Promise<void> => {
+        nameDerivedKeys(cluster);
         for (const version of [earlier.version, cluster.version]) {
           cluster.version = version;
           cluster.reliesOnDefaults = version !== earlier.version;
@@ -140,6 +144,13 @@ export const operations = {
     },
   },
 } as const satisfies Faults;
+
+/** As the guide says before a rollback, because earlier versions derive no keys. */
+function nameDerivedKeys({ admin, newSettings, signingIn, simulation }: Cluster): void {
+  if (newSettings.includes(ENCRYPTING) || (admin === undefined && signingIn.length === 0)) return;
+  simulation.mounted.set(KEY_PATH, derivedKeyFile);
+  newSettings.push(ENCRYPTING);
+}
 
 async function shrink({ cluster, models }: World): Promise<void> {
   const ids = cluster.brokers.slice(3).map((host) => cluster.idOf(host));

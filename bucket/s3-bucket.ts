@@ -140,7 +140,7 @@ export class S3Bucket implements Bucket {
   #askVersions<T>({ key, method, query, verb }: VersionRequest, read: (answer: HttpAnswer) => T) {
     return this.#attempt(verb, key, async (whole) => {
       const path = method === 'GET' ? '' : escapePath(whole);
-      const url = new URL(`${this.#url}/${path}?${new URLSearchParams(query)}`);
+      const url = new URL(`${this.#url}/${path}?${new URLSearchParams(query).toString()}`);
       return read(await this.#sendSigned({ url, method, headers: {}, body: NO_BODY }));
     });
   }

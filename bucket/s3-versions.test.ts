@@ -36,8 +36,7 @@ test.each([
   ['the page of a proxy', [ON, accept('<html>Sign in</html>')], 'not one of S3'],
 ])('whether hidden objects stay in a bucket with %s', async (_, answers, expected) => {
   const asked = (await versionsAt(...answers)).versions.doHiddenStay('log/');
-  if (typeof expected === 'string') await expect(asked).rejects.toThrow(expected);
-  else expect(await asked).toBe(expected);
+  expect(await asked.then(String, String)).toContain(String(expected));
 });
 
 test('keys with no further rights learn of versions from any answer', async () => {

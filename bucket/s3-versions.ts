@@ -49,17 +49,15 @@ export class S3Versions implements Versions {
   }
 
   async doHiddenStay(prefix: string): Promise<boolean> {
-    const { ask, folder, hasSeenVersions } = this.#parts;
-    const get = (verb: string, name: string) =>
-      ({ verb, key: prefix, method: 'GET', query: { [name]: '' } }) as const;
-    const isOn = ({ body, status }: HttpAnswer) => status === 200 && body.includes('<Status>');
-    if (!hasSeenVersions() && !(await ask(get('read the versioning of', 'versioning'), isOn)))
-      return false;
+    const { ask, folder } = this.#parts;
+    if (!(await this.#hasVersions(prefix))) return false;
     const whole = folder + prefix;
-    const rules = await ask(get('read the lifecycle rules of', 'lifecycle'), (answer) =>
-      NO_RULES.test(codeOf(answer))
-        ? []
-        : elementsOf(requireXml(answer, 'LifecycleConfiguration'), 'Rule'),
+    const rules = await ask(
+      settingOf('lifecycle', 'read the lifecycle rules of', prefix),
+      (answer) =>
+        NO_RULES.test(codeOf(answer))
+          ? []
+          : elementsOf(requireXml(answer, 'LifecycleConfiguration'), 'Rule'),
     );
     const own = rules.filter((rule) => {
       const start = textIn(rule, 'Prefix');
@@ -68,8 +66,9 @@ export class S3Versions implements Versions {
       return isActive && (whole.startsWith(start) || start.startsWith(whole));
     });
     if (own.length === 0) return true;
-    if (own.some((rule) => whole.startsWith(textIn(rule, 'Prefix')) && !CONDITIONS.test(rule)))
-      return false;
+    const coversAll = (rule: string) =>
+      whole.startsWith(textIn(rule, 'Prefix')) && !CONDITIONS.test(rule);
+    if (own.some(coversAll)) return false;
     // The owner has decided about some versions, so none is ours to remove.
     throw new BucketError(`The lifecycle rules remove only some versions in ${whole}`);
   }
@@ -120,6 +119,23 @@ export class S3Versions implements Versions {
       });
     }
   }
+
+  /** A failure is no sign of versions. Most buckets have none, and their keys need no right to ask. */
+  async #hasVersions(prefix: string): Promise<boolean> {
+    const { ask, hasSeenVersions } = this.#parts;
+    if (hasSeenVersions()) return true;
+    const isOn = ({ body, status }: HttpAnswer) => status === 200 && body.includes('<Status>');
+    return await ask(settingOf('versioning', 'read the versioning of', prefix), isOn).catch(
+      (error: unknown) => {
+        if (error instanceof BucketError) return false;
+        throw error;
+      },
+    );
+  }
+}
+
+function settingOf(name: string, verb: string, key: string): VersionRequest {
+  return { verb, key, method: 'GET', query: { [name]: '' } };
 }
 
 function requireXml(answer: HttpAnswer, root: string): string {

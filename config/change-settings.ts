@@ -83,8 +83,9 @@ function saveToFile({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, 
     const before = decodeFile(readBytes(disk, file));
     const line = findMisreadLine(before);
     // The edit would destroy that comment.
-    if (line !== undefined)
+    if (line !== undefined) {
       throw new DiskError('Other', `Cannot edit ${file}:${line}: ${NOT_UTF8}`);
+    }
     replaceFile(disk, file, editProperties(before, changes));
     return undefined;
   } catch (error) {

@@ -144,7 +144,7 @@ test.each([
     expect([remoting.code, codeOf(grpc), http.status]).toEqual(
       isServed ? [SUCCESS, 'OK', 200] : [NO_PERMISSION, 'FORBIDDEN', 403],
     );
-    if (!isServed) expect(remoting.remark).toContain('write authenticationEnabled=false');
+    expect(String(remoting.remark).includes('write authenticationEnabled=false')).toBe(!isServed);
   }),
 );
 

@@ -143,8 +143,7 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     retentionMs: broker.settings.last?.retentionMs ?? null,
     aging: findAging(info),
     keyProblem: findKeyProblem(info),
-    backupFailure: info?.get('backupFailure'),
-    versionsProblem: info?.get('tierVersionsProblem') ?? info?.get('backupVersionsProblem'),
+    ...bucketFactsOf(info),
     transactions: findTransactionFacts(info),
     retention: retentionFactsOf(info),
     ...(tier && { tier }),
@@ -209,6 +208,13 @@ function lossesTolerated(
   if (answering.some(({ isInSync }) => isInSync === null)) return null;
   const inSync = answering.filter(({ isInSync }) => isInSync).length;
   return Math.max(0, (settings.waitsForAll ? inSync : Math.min(inSync, settings.copies)) - 1);
+}
+
+function bucketFactsOf(info: WatchedBroker['figures']) {
+  return {
+    backupFailure: info?.get('backupFailure'),
+    versionsProblem: info?.get('tierVersionsProblem') ?? info?.get('backupVersionsProblem'),
+  };
 }
 
 function findKeyProblem(info: WatchedBroker['figures']): Replica['keyProblem'] {

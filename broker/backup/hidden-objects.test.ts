@@ -15,6 +15,8 @@ async function start(...settings: string[]) {
 }
 
 async function passDays(world: TierWorld, host: Host, days: number): Promise<void> {
+  // Until idle connections have closed, because their probes would cost more than all else.
+  await world.simulation.run(170_000);
   await world.wait(host, days * DAY_HOURS);
   await world.simulation.run(61_000);
 }

@@ -73,14 +73,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   // With elections, a new master takes over the locks. With configured roles, locks stay local.
   const groupLocks = hasElections(config) ? locks : undefined;
   const keys = new KeyFile(runtime.disk, config.encryptionKeyPath);
-  const configured = new ConfiguredUsers(runtime, config);
-  const ownKeys = new PasswordKeys(
-    runtime.disk,
-    config.serverUserPath,
-    () => configured.serverPasswords,
-  );
-  const passwords = new StoredPasswords(runtime, keys, ownKeys);
-  const users = new Users(configured, passwords);
+  const users = createUsers(runtime, config, keys);
   const tier = new TierCatalog(store);
   const losses = new Losses(runtime);
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
@@ -120,4 +113,11 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
     delayTopic: new DelayTopic(topics, delayLevelsOf(config)),
     timerTopic: new TimerTopic({ clock, config, topics, tenants: users.tenants }),
   };
+}
+
+function createUsers(runtime: Runtime, config: BrokerConfig, keys: KeyFile): Users {
+  const configured = new ConfiguredUsers(runtime, config);
+  const findPasswords = () => configured.serverPasswords;
+  const ownKeys = new PasswordKeys(runtime.disk, config.serverUserPath, findPasswords);
+  return new Users(configured, new StoredPasswords(runtime, keys, ownKeys));
 }

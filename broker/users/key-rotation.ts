@@ -194,8 +194,9 @@ export class KeyRotation {
     const { passwords, stored, tables } = this.#parts.users;
     const { version } = tables.users;
     const isWaitOver = this.#wait.isOver;
-    if (this.#survey?.version === version && this.#survey.isWaitOver === isWaitOver)
+    if (this.#survey?.version === version && this.#survey.isWaitOver === isWaitOver) {
       return this.#survey;
+    }
     const outdated = stored
       .values()
       .filter((user) => !passwords.isCurrent(user))

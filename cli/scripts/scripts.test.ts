@@ -123,7 +123,7 @@ test.each([
     'rocketmq/conf/rmq-proxy.json',
   ],
   ['mqbroker --enable-proxy -c ../../a/broker.conf', ['a/rmq-proxy.json'], 'a/rmq-proxy.json'],
-])('in the image, %s with %j refuses for a misplaced %s', (line, mounted, misplaced) => {
+])('in the image, %s with %j refuses for a misplaced %s', async (line, mounted, misplaced) => {
   const home = mkdtempSync(`${tmpdir()}/gantry-scripts-`);
   onTestFinished(() => rmSync(home, { recursive: true }));
   for (const path of mounted) {
@@ -133,8 +133,8 @@ test.each([
   const it = enterSurroundings(read(line), { HOME: '/h', GANTRY_SCRIPT_HOME: home }, '/h');
   const start = (...given: string[]) =>
     requireUsualFile('rmq-proxy.json', (it.proxy ?? it).file, new Set(given), it.usualFiles);
-  if (misplaced === undefined) expect(start).not.toThrow();
-  else expect(start).toThrow(`${home}/${misplaced} is mounted but not read`);
+  const started = await Promise.try(start).then(() => 'starts', String);
+  expect(started).toContain(misplaced ? `${home}/${misplaced} is mounted but not read` : 'starts');
   expect(() => start('authenticationEnabled')).not.toThrow();
 });
 

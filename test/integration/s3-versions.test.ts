@@ -45,8 +45,9 @@ test('hidden objects go with all their versions, unless a lock or a rule of the 
       tokenPath: '',
     };
     const bucket = await openBucket(runtime, { ...place, ...none, credentialsPath });
-    for (const key of ['log/gone', 'log/gone', 'log/kept'])
+    for (const key of ['log/gone', 'log/gone', 'log/kept']) {
       await bucket.write(key, Buffer.from(key));
+    }
     await bucket.remove('log/gone');
     // As if the week had passed.
     const hidden = new HiddenObjects(runtime, () => Infinity);

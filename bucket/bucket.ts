@@ -40,7 +40,7 @@ export interface HiddenObject extends ListedObject {
 
 export interface Versions {
   /** Whether hidden objects stay: the bucket has versions, and no lifecycle rule removes these. */
-  doHiddenStay(prefix: string): Promise<boolean>;
+  keepsHidden(prefix: string): Promise<boolean>;
   listHidden(prefix: string): AsyncIterable<readonly HiddenObject[]>;
   /** Removes the listed versions for good. It never overrides an object lock. */
   destroy(object: HiddenObject): Promise<void>;

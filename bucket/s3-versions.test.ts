@@ -35,7 +35,7 @@ test.each([
   ['rules that may not be read', [ON, DENIED], 'Cannot read the lifecycle rules'],
   ['the page of a proxy', [ON, accept('<html>Sign in</html>')], 'not one of S3'],
 ])('whether hidden objects stay in a bucket with %s', async (_, answers, expected) => {
-  const asked = (await versionsAt(...answers)).versions.doHiddenStay('log/');
+  const asked = (await versionsAt(...answers)).versions.keepsHidden('log/');
   expect(await asked.then(String, String)).toContain(String(expected));
 });
 
@@ -44,7 +44,7 @@ test('keys with no further rights learn of versions from any answer', async () =
     response.writeHead(204, { 'x-amz-version-id': 'v1' }).end();
   const { bucket, versions } = await versionsAt(versioned, DENIED);
   await bucket.remove('1');
-  await expect(versions.doHiddenStay('log/')).rejects.toThrow('403 AccessDenied');
+  await expect(versions.keepsHidden('log/')).rejects.toThrow('403 AccessDenied');
 });
 
 const entry = (kind: string, key: string, id: string, isLatest = false) =>

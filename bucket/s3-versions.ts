@@ -48,7 +48,7 @@ export class S3Versions implements Versions {
     this.#parts = parts;
   }
 
-  async doHiddenStay(prefix: string): Promise<boolean> {
+  async keepsHidden(prefix: string): Promise<boolean> {
     const { ask, folder } = this.#parts;
     if (!(await this.#hasVersions(prefix))) return false;
     const whole = folder + prefix;

@@ -1,16 +1,9 @@
 import { expect, test, vi } from 'vitest';
 import { Producer, RemoteRefusal } from '../../client/mod.ts';
-import {
-  brokerRequests,
-  type Command,
-  formatProperties,
-  responseCodes,
-} from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { type Command, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { makeDeadLetters, resendAll } from '../../test/costs/admin-commands.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import * as admin from '../mod.ts';
 
@@ -104,14 +97,8 @@ test.each([
     await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
     await it.createTopic('T');
     await admin.createGroup(connection, 'g');
-    await using client = new RemotingClient(it.runtime);
-    // Like an ordered consumer of Java, which writes the letters of old messages itself.
     const large = 'x'.repeat(bytes);
-    const properties = formatProperties(new Map(Object.entries({ large, RETRY_TOPIC: 'T' })));
-    await client.request('127.0.0.1:10911', brokerRequests.SEND_MESSAGE, {
-      header: sendHeader({ topic: '%RETRY%g', properties, reconsumeTimes: 17 }),
-      body: Buffer.from('a'),
-    });
+    await it.writeOwnLetter('g', 'T', { large });
 
     const preview = await admin.previewResend(connection, 'g', { trustedOrigin: 'T' });
     expect((await admin.applyResend(connection, preview).next()).value).toMatchObject(result);

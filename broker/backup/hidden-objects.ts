@@ -60,7 +60,7 @@ export class HiddenObjects {
 
   /** Resolves with the reason why an expired object stays. */
   async #sweepFolder({ findExpired, whyKept }: Sweep, versions: Versions, folder: string) {
-    if (!(await versions.doHiddenStay(folder))) return undefined;
+    if (!(await versions.keepsHidden(folder))) return undefined;
     const refusals: string[] = [];
     for await (const page of versions.listHidden(folder)) {
       const beforeMs = this.#cutoffMs(UNDO_MS);

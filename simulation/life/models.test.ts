@@ -1,8 +1,6 @@
 /** The models reach the states that they are made for, and can fail. */
 import { afterEach, expect, test, vi } from 'vitest';
-import { PasswordKeys } from '../../broker/keys/password-keys.ts';
-import { KeyFile } from '../../broker/mod.ts';
-import { ReplicaGate } from '../../broker/replication/replica-gate.ts';
+import { KeyFile, PasswordKeys, ReplicaGate } from '../../broker/mod.ts';
 import { journalRecord } from '../../protocol/bodies/mod.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { liveWholeLife } from './life.ts';

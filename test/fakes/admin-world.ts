@@ -96,6 +96,15 @@ export class AdminWorld {
     });
   }
 
+  /** Writes a dead letter as an ordered consumer of Java does, with the room of a stored message. */
+  async writeOwnLetter(group: string, origin: string, own: Record<string, string>): Promise<void> {
+    const properties = formatProperties(new Map(Object.entries({ ...own, RETRY_TOPIC: origin })));
+    await this.#remoting.request(FIRST_BROKER, brokerRequests.SEND_MESSAGE, {
+      header: sendHeader({ topic: `%RETRY%${group}`, properties, reconsumeTimes: 17 }),
+      body: Buffer.from('letter'),
+    });
+  }
+
   /** Sends a message that is delivered after so many seconds. Returns what takes it back. */
   async sendLater(topic: string, key: string, seconds: number): Promise<string> {
     const properties = new Map([

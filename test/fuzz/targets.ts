@@ -140,6 +140,7 @@ export const targets: Readonly<Record<string, Target>> = {
   backups: {
     load: () => import('./targets/backups.ts'),
     sources: [
+      'bucket/s3-versions.ts',
       'broker/keys/key-file.ts',
       'broker/backup/encrypted-archive.ts',
       'broker/backup/tar.ts',
@@ -154,7 +155,7 @@ export const targets: Readonly<Record<string, Target>> = {
     sources: [
       'config/properties.ts',
       'config/json-settings.ts',
-      'config/file-encoding.ts',
+      'config/file-text.ts',
       'config/settings-file.ts',
       'config/load.ts',
       'config/read-setting.ts',

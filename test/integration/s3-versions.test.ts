@@ -1,7 +1,7 @@
 /** Hidden objects on a real S3 server, with versions, object lock and a lifecycle rule. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { HiddenObjects } from '../../broker/backup/hidden-objects.ts';
+import { HiddenObjects } from '../../broker/mod.ts';
 import { openBucket } from '../../bucket/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { Scratch } from '../processes/scratch.ts';

@@ -104,7 +104,7 @@ function versionsOf(
         versionIds: [],
       }));
   return {
-    doHiddenStay: () => Promise.resolve(bucket.hidden !== undefined),
+    keepsHidden: () => Promise.resolve(bucket.hidden !== undefined),
     async *listHidden(prefix) {
       await pass('list', prefix);
       const all = listHidden(prefix);

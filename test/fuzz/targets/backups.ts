@@ -17,7 +17,9 @@ import { restore } from '../../../broker/backup/restore.ts';
 import { BLOCK_BYTES, tarHeader } from '../../../broker/backup/tar.ts';
 import type { Key } from '../../../broker/keys/key.ts';
 import { decryptArchive, encryptArchive, KeyFile } from '../../../broker/mod.ts';
-import type { Bucket } from '../../../bucket/mod.ts';
+import { type Bucket, BucketError } from '../../../bucket/mod.ts';
+import { Refusal } from '../../../bucket/refusals.ts';
+import { S3Versions } from '../../../bucket/s3-versions.ts';
 import { DiskError, type Runtime } from '../../../runtime/mod.ts';
 import { Simulation } from '../../../simulation/mod.ts';
 import { StoreError } from '../../../store/mod.ts';
@@ -79,7 +81,29 @@ const keyFile = keysOf(Buffer.from(keyLine(1)));
 const zeros = { below: () => 0, bytes: (count: number) => Buffer.alloc(count) };
 const emptyStore = [tarHeader({ name: 'gantry.json', bytes: 0 }), Buffer.alloc(BLOCK_BYTES)];
 
+function versionsWith(body: Buffer): S3Versions {
+  return new S3Versions({
+    folder: '',
+    hasSeenVersions: () => true,
+    ask: (_, read) => Promise.try(() => read({ status: 200, headers: {}, body })),
+  });
+}
+
 export const parsers: Parsers = {
+  lifecycleRules: {
+    samples: [
+      '<LifecycleConfiguration><Rule><Prefix>a&amp;</Prefix><Status>Enabled</Status><NoncurrentVersionExpiration></NoncurrentVersionExpiration></Rule></LifecycleConfiguration>',
+    ],
+    refusals: [BucketError, Refusal],
+    read: (input) => versionsWith(input).keepsHidden('a&/'),
+  },
+  versionList: {
+    samples: [
+      '<ListVersionsResult><IsTruncated>false</IsTruncated><DeleteMarker><Key>a/1</Key><VersionId>2</VersionId><IsLatest>true</IsLatest></DeleteMarker><Version><Key>a/1</Key><VersionId>1</VersionId></Version></ListVersionsResult>',
+    ],
+    refusals: [BucketError, Refusal],
+    read: (input) => Array.fromAsync(versionsWith(input).listHidden('a/')),
+  },
   keyFile: {
     samples: [`${keyLine(1)}\nnone\nlost 0123456789ab\n`],
     refusals: [StoreError],

@@ -18,6 +18,7 @@ import { STORE } from '../simulation/clusters/servers.ts';
 import {
   ADMIN,
   ClosedCluster,
+  ENCRYPTED_PASSWORD,
   ENFORCED_TLS,
   NAME_SERVER,
   REPLICA_HANDSHAKE,
@@ -169,6 +170,7 @@ describe('a closed cluster', () => {
         /Allowed a change.*AUTH_CREATE_USER[^}]*subject\W+reader.*Refused a request/,
       );
       expect([...shown, log].join()).not.toContain('-password');
+      expect([...shown, log].join()).not.toContain(ENCRYPTED_PASSWORD);
     }));
 
   test('lets only a Super user manage Super users', () =>

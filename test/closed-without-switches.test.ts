@@ -10,7 +10,13 @@ import {
   type RequestRow,
   responseCodes,
 } from '../protocol/mod.ts';
-import { ADMIN, ClosedCluster, REPLICA_HANDSHAKE, SERVERS } from './fakes/closed-cluster.ts';
+import {
+  ADMIN,
+  ClosedCluster,
+  ENCRYPTED_PASSWORD,
+  REPLICA_HANDSHAKE,
+  SERVERS,
+} from './fakes/closed-cluster.ts';
 
 const { NO_PERMISSION, SUCCESS } = responseCodes;
 const { AUTH_DELETE_ACL, AUTH_UPDATE_USER, UPDATE_AND_CREATE_TOPIC, UPDATE_BROKER_CONFIG } =
@@ -99,9 +105,9 @@ test('accessLogOnly lets strangers copy the log only until it has a password', (
     await cluster.sleep(500);
     expect(Buffer.concat(copied).includes('for orders')).toBe(true);
 
-    const { secretKey } = await cluster.addUser('shop');
+    await cluster.addUser('shop');
     await cluster.sleep(2000);
-    expect(Buffer.concat(copied).includes(secretKey)).toBe(false);
+    expect(Buffer.concat(copied).includes(ENCRYPTED_PASSWORD)).toBe(false);
     expect(isClosed).toBe(true);
     expect(await cluster.answerTo(10_912, REPLICA_HANDSHAKE)).toHaveLength(0);
     expect(cluster.isInSync).toBe(true);
@@ -126,7 +132,7 @@ test.each([
     const { secretKey } = await cluster.addUser('shop');
     const { rawLog } = cluster.brokers.get(cluster.masterHost)?.store ?? {};
     let offset = 0;
-    while (rawLog?.findRecord(offset)?.includes(secretKey) === false) {
+    while (rawLog?.findRecord(offset)?.includes(ENCRYPTED_PASSWORD) === false) {
       offset += rawLog.findRecord(offset)?.length ?? 0;
     }
     const tellers = async (who: Credentials | undefined) => {
@@ -137,7 +143,9 @@ test.each([
         if (!isRead && !name.startsWith('COPY_')) continue;
         const request = { code: row.code, fields: fieldsFor(row, offset) };
         const answer = await cluster.call(who, request).catch(() => undefined);
-        if (answer?.body.includes(secretKey)) names.push(name);
+        if ([secretKey, ENCRYPTED_PASSWORD].some((one) => answer?.body.includes(one))) {
+          names.push(name);
+        }
       }
       return names;
     };

@@ -18,6 +18,8 @@ import { writeServerFiles } from './certificates.ts';
 
 export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-password' };
 export const SERVERS: Credentials = { accessKey: 'servers', secretKey: 'servers-password' };
+/** How a password begins in the log. Its reader could test guesses of the servers' password. */
+export const ENCRYPTED_PASSWORD = '~~~encrypted:';
 export const NAME_SERVER = 'names:9876';
 /** The first bytes of a replica with the id 9. */
 export const REPLICA_HANDSHAKE = Buffer.from('00000001000000000000000000000009', 'hex');

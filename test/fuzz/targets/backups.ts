@@ -85,7 +85,8 @@ function versionsWith(body: Buffer): S3Versions {
   return new S3Versions({
     folder: '',
     hasSeenVersions: () => true,
-    ask: (_, read) => Promise.try(() => read({ status: 200, headers: {}, body })),
+    ask: (_, read) =>
+      Promise.try(() => read({ status: 200, headers: {}, body: Buffer.from(body) })),
   });
 }
 

@@ -31,6 +31,7 @@ const WAIT_MS = 900_000;
 const ALL_CHECKS_MS = 13_000;
 /** Each new master gives producers this long to learn of fewer queues. */
 const ROUTES_MS = 60_000;
+const NEXT_SCAN_MS = 5600;
 const CHECKPOINTS_MAX = 20;
 const ATTEMPTS_MAX = 8;
 const QUEUES = { before: 4, after: 2 };
@@ -233,7 +234,8 @@ async function removeQueues(visit: Visit): Promise<void> {
   }
   const areRemoved = async (): Promise<boolean> => {
     await cluster.skip(ROUTES_MS);
-    await wait(cluster, 600, 600);
+    // A name server drops a broker that has slept, and so fails the scan that comes at once.
+    await wait(cluster, NEXT_SCAN_MS, NEXT_SCAN_MS);
     return (await countQueues()) === QUEUES.after;
   };
   if (!(await passUntil(cluster, areRemoved, CHECKPOINTS_MAX))) {

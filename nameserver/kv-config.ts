@@ -19,6 +19,8 @@ export class KvConfig {
   readonly #disk: Disk;
   readonly #path: string;
   #table: Map<string, Map<string, string>>;
+  /** The size of the file as it was last written; 0 before that. */
+  #bytes = 0;
 
   private constructor(disk: Disk, path: string, table: Map<string, Map<string, string>>) {
     this.#disk = disk;
@@ -57,10 +59,12 @@ export class KvConfig {
     if (this.size >= ENTRIES_MAX && this.find(namespace, key) === undefined) {
       throw new Failure('InvalidParameter', `Cannot keep more than ${ENTRIES_MAX} keys`);
     }
-    const entries = new Map(this.#table.get(namespace)).set(key, value);
     const before = this.find(namespace, key);
-    const grows = before === undefined || printedBytes(value) > printedBytes(before);
-    this.#replace(namespace, entries, grows ? FILE_BYTES_MAX : Number.POSITIVE_INFINITY);
+    const growth = printedBytes(value) - (before === undefined ? 0 : printedBytes(before));
+    const bytesMax = growth > 0 ? FILE_BYTES_MAX : Number.POSITIVE_INFINITY;
+    // A refusal must not cost as much as printing the whole table.
+    requireRoom(this.#bytes + growth, bytesMax);
+    this.#replace(namespace, new Map(this.#table.get(namespace)).set(key, value), bytesMax);
   }
 
   delete(namespace: string, key: string): void {
@@ -75,15 +79,19 @@ export class KvConfig {
     if (entries.size === 0) configTable.delete(namespace);
     const text = printJson({ configTable });
     const bytes = Buffer.byteLength(text);
-    if (bytes > bytesMax) {
-      throw new Failure(
-        'InvalidParameter',
-        `Cannot keep the value: all keys and values would have ${bytes} bytes, the limit is ${bytesMax}`,
-      );
-    }
+    requireRoom(bytes, bytesMax);
     replaceFile(this.#disk, this.#path, text);
     this.#table = configTable;
+    this.#bytes = bytes;
   }
+}
+
+function requireRoom(bytes: number, bytesMax: number): void {
+  if (bytes <= bytesMax) return;
+  throw new Failure(
+    'InvalidParameter',
+    `Cannot keep the value: all keys and values would have ${bytes} bytes or more, the limit is ${bytesMax}`,
+  );
 }
 
 function printedBytes(value: string): number {

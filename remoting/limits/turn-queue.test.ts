@@ -17,10 +17,17 @@ test('each turn does its share of the work, in order, and a failure stops nothin
     expect(turns.map(({ length }) => length)).toEqual([4, 4, 4]);
   }));
 
-test('too many waiting requests are refused', () =>
+test('too many waiting requests are refused, and so are those that have waited too long', () =>
   simulated(1, async ({ clock }) => {
     const queue = new TurnQueue<number>(clock, () => 1);
-    const waiting = Array.from({ length: 10_001 }, async () => queue.run(() => 0));
+    const startMs = clock.monotonicMs();
+    const waitsMs: number[] = [];
+    const work = () => waitsMs.push(clock.monotonicMs() - startMs);
+    const waiting = Array.from({ length: 10_001 }, async () => queue.run(work));
     expect(() => queue.run(() => 0)).toThrow('10000 similar requests are waiting');
-    await Promise.all(waiting);
+    const refused = (await Promise.allSettled(waiting)).filter((it) => it.status === 'rejected');
+    expect(refused.length + waitsMs.length).toBe(10_001);
+    expect(waitsMs.at(-1)).toBeGreaterThan(1990);
+    expect(clock.monotonicMs() - startMs).toBeLessThan(2010);
+    expect(await queue.run(() => 7)).toBe(7);
   }));

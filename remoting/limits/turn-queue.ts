@@ -3,6 +3,8 @@ import { Failure } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
 const WAITING_MAX = 10_000;
+/** RocketMQ's clients wait 3 s. Later work would only delay those who still wait. */
+const WAIT_MS_MAX = 2000;
 /** Pause after a turn's budget is used up. The event loop can then accept connections. */
 const PAUSE_MS = 2;
 
@@ -19,7 +21,7 @@ export class TurnQueue<T> {
     this.#shareOf = shareOf;
   }
 
-  /** Runs `work` in the order of the calls. Throws a `Failure` if too many calls wait. */
+  /** Runs `work` in the order of the calls. Fails if too many calls wait, or if it waits too long. */
   run(work: () => T): T | Promise<T> {
     if (this.#used < 1 && this.#waiting.length === 0) return this.#do(work);
     if (this.#waiting.length === WAITING_MAX) {
@@ -28,10 +30,21 @@ export class TurnQueue<T> {
         `Cannot serve the request now: ${WAITING_MAX} similar requests are waiting`,
       );
     }
+    const sinceMs = this.#clock.monotonicMs();
     return new Promise((resolve) => {
       // The inner promise turns an error into a rejection.
-      this.#waiting.push(() => resolve(new Promise<T>((done) => done(this.#do(work)))));
+      this.#waiting.push(() =>
+        resolve(new Promise<T>((done) => done(this.#doLater(work, sinceMs)))),
+      );
     });
+  }
+
+  #doLater(work: () => T, sinceMs: number): T {
+    if (this.#clock.monotonicMs() - sinceMs <= WAIT_MS_MAX) return this.#do(work);
+    throw new Failure(
+      'SystemBusy',
+      `Cannot serve the request now: it has waited ${WAIT_MS_MAX} ms for similar ones`,
+    );
   }
 
   #do(work: () => T): T {

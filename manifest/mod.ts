@@ -159,6 +159,7 @@ export {
   masterServiceName,
   otherSiteAddress,
   PERMISSIONS,
+  usersInEnvironment,
   type WriteAccess,
   writeAccessOf,
 } from './role-files/broker-conf.ts';

@@ -55,8 +55,7 @@ export function brokerProperties(
     ...zonesOf(spec, zones),
     ...(controllers.length > 0 && siteOf(brokerSet, group)),
     ...telemetryProperties(spec.telemetry),
-    // A broker serves a store with users to everybody only if that is written.
-    authenticationEnabled: 'false',
+    ...opennessOf(spec),
     ...spec.config,
     ...securityProperties(spec),
     ...(wouldTellPasswords(spec) && { innerClientAuthenticationCredentials: '{}' }),
@@ -90,11 +89,31 @@ export function otherSiteAddress(
   return `${host.replaceAll('{name}', group)}:${port}`;
 }
 
-/** Before 0.4.0, a broker with an initial user hides passwords only if it has credentials, even empty ones. */
-function wouldTellPasswords({ auth, config, image, pod, version }: BrokerSetSpec): boolean {
-  const has = (key: string): boolean =>
-    Boolean(config[key]?.trim()) ||
+/** Values in the form of the options that define users. */
+const STAND_INS = {
+  initAuthenticationUser: '{"username":"any","password":"any"}',
+  innerClientAuthenticationCredentials: '{"accessKey":"any","secretKey":"any"}',
+  adminUserPath: '/any',
+  serverUserPath: '/any',
+};
+
+/** Stand-ins for the users that `pod.env` defines, because only the pod can read their values. */
+export function usersInEnvironment({ pod }: BrokerSetSpec): Record<string, string> {
+  const isSet = ([key]: [string, string]): boolean =>
     pod.env.some((one) => one['name'] === environmentName('broker', key));
+  return Object.fromEntries(Object.entries(STAND_INS).filter(isSet));
+}
+
+/** A broker serves a store with users to everybody only if that is written. */
+function opennessOf({ auth }: BrokerSetSpec): Record<string, string> {
+  return auth.enabled === false ? { authenticationEnabled: 'false' } : {};
+}
+
+/** Before 0.4.0, a broker with an initial user hides passwords only if it has credentials, even empty ones. */
+function wouldTellPasswords(spec: BrokerSetSpec): boolean {
+  const { auth, config, image, version } = spec;
+  const has = (key: string): boolean =>
+    Boolean(config[key]?.trim()) || key in usersInEnvironment(spec);
   const isOld = [version, image].some((text) => /(?:^|:)0\.[0-3]\./.test(text ?? ''));
   const hasCredentials =
     hasServerUser(auth) || has('serverUserPath') || has('innerClientAuthenticationCredentials');

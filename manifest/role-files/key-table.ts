@@ -29,8 +29,8 @@ const OLD_ACL = /^(?:aclEnable|enableACL)(?= is )/;
 export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {
   const isLive = (key: string): boolean =>
     Object.hasOwn(schema.options, key) && schema.options[key]?.live === true;
-  const load = (properties: Properties) =>
-    loadConfig(schema, {
+  const load = (properties: Properties, by = schema) =>
+    loadConfig(by, {
       assignments: Object.entries(properties).map(([key, value]) => `${key}=${value}`),
       host: NO_HOST,
     });
@@ -47,7 +47,8 @@ export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {
     },
     remarks: (properties) => load(properties).remarks,
     liveSettings: (properties) => {
-      const { config } = load(properties);
+      // A process of an earlier version may run with a combination that this version refuses.
+      const { config } = load(properties, { ...schema, check: () => [] });
       const live = Object.entries(schema.options).filter(([key]) => isLive(key));
       return Object.fromEntries(live.map(([key, option]) => [key, option.print(config[key])]));
     },

@@ -1,6 +1,11 @@
 /** Computes the `broker.conf` of each broker group. Pure. */
 
-import { brokerProperties, type KeyTable, type Properties } from '../../manifest/mod.ts';
+import {
+  brokerProperties,
+  type KeyTable,
+  type Properties,
+  usersInEnvironment,
+} from '../../manifest/mod.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
 import {
   hasObjects,
@@ -19,6 +24,7 @@ export interface Files {
   readonly properties: ReadonlyMap<string, Properties>;
   /** Keys that brokers would refuse, with the reason. */
   readonly refused: ReadonlyMap<string, string>;
+  readonly whyUnstartable: string | undefined;
 }
 
 /**
@@ -30,6 +36,9 @@ export function filesOf(observed: Observed, scaling: ScalingPlan, keys: KeyTable
   const { access, disruptive } = scaling;
   const properties = new Map<string, Properties>();
   const refused = new Map<string, string>();
+  const users = usersInEnvironment(brokerSet.spec);
+  const judge = { ...keys, refusals: (file: Properties) => keys.refusals({ ...users, ...file }) };
+  let whyUnstartable: string | undefined;
   for (const group of observed.groups) {
     const { name, file } = group;
     const isRemoved = disruptive?.kind === 'RemoveGroup' && disruptive.group === name;
@@ -43,11 +52,12 @@ export function filesOf(observed: Observed, scaling: ScalingPlan, keys: KeyTable
       ...tierOptionsOf(group, observed, scaling),
       ...siteProperties(group, observed, scaling),
     };
-    const judged = checkProperties(asFarAsReached(wanted, group), file, keys);
+    const judged = checkProperties(asFarAsReached(wanted, group), file, judge);
+    whyUnstartable ??= judged.whyUnstartable;
     properties.set(name, judged.properties);
     for (const [key, why] of judged.refused) refused.set(key, why);
   }
-  return { properties, refused };
+  return { properties, refused, whyUnstartable };
 }
 
 /** Takes server addresses from the spec, or from `broker.conf` if a referenced object is missing. */

@@ -132,6 +132,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
     scaling,
     replicas,
     refusedKeys: files.refused,
+    whyUnstartable: files.whyUnstartable,
     settingsHashes: hashesOf(settingsPlans),
     losses: lossesOf(observed),
   };

@@ -2,8 +2,9 @@
  * Holds the upgrade of a group whose disks are so full that the new version would soon refuse sends. The
  * hold keeps no state, so it ends as soon as the brokers report room, or the spec accepts the loss. Pure.
  */
-import { findLackOfRoom, isBefore04 } from '../../admin/mod.ts';
+import { findLackOfRoom } from '../../admin/mod.ts';
 import type { HeldGate } from '../workload/gates.ts';
+import { isOldRelease } from '../workload/release.ts';
 import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
 
 const REMEDY =
@@ -14,9 +15,8 @@ export function upgradeGates(
   { brokers }: ObservedGroup,
   { brokerSet: { spec } }: Observed,
 ): HeldGate[] {
-  const staysOld = [spec.version, spec.image].some((text) => isBefore04(text ?? ''));
   const acceptsLoss = spec.config['cleanFileForciblyEnable']?.trim().toLowerCase() === 'true';
-  if (broker.facts?.former === undefined || staysOld || acceptsLoss) return [];
+  if (broker.facts?.former === undefined || isOldRelease(spec) || acceptsLoss) return [];
   const full = brokers.flatMap((one) => {
     const disk = one.facts?.former?.disk;
     const lack = disk && !growsAtRestart(one) && findLackOfRoom(disk, spec.diskWatermarks);

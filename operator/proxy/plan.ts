@@ -6,6 +6,7 @@ import {
   proxyProperties,
   type Rendered,
 } from '../../manifest/mod.ts';
+import { isOldRelease } from '../workload/release.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
 import type { Observed } from './observe.ts';
 
@@ -26,11 +27,14 @@ export function planProxy(observed: Observed, keys: KeyTable, keepsPods: boolean
   if (nameServers === undefined) {
     return { objects: [], refusedKeys: new Map(), isPaused, isHeld: false };
   }
-  const { properties, refused } = checkProperties(
+  const { properties, refused, whyUnstartable } = checkProperties(
     proxyProperties(manifest, nameServers),
     file,
     keys,
   );
+  if (whyUnstartable !== undefined && !isOldRelease(manifest.spec)) {
+    return { objects: [], refusedKeys: new Map([['', whyUnstartable]]), isPaused, isHeld: false };
+  }
   const objects = proxyObjects(manifest, version, properties);
   const wanted = objects.find(({ kind }) => kind === 'Deployment');
   const [hash, wantedHash] = [deployment, wanted].map(

@@ -15,7 +15,10 @@ import { proxyReconciler } from './reconciler.ts';
 const keys = {
   ...keyTable({ role: 'proxy', options: {}, elsewhere: { ignored: [], refused: {} } }),
   refusals: ({ accessLog }: Readonly<Record<string, string>>) =>
-    new Map(accessLog === 'loud' ? [['accessLog', 'no such level']] : []),
+    new Map([
+      ...(accessLog === 'loud' ? [['accessLog', 'no such level'] as const] : []),
+      ...(accessLog === 'former' ? [['', 'no longer possible'] as const] : []),
+    ]),
 };
 
 let kube: KubeContext;
@@ -166,4 +169,12 @@ test('another pod template of a new operator waits for the turn of the cluster',
   expect(deployment()?.metadata.generation).toBe(2);
   play([READY]);
   expect((await settle('other')).renderedBy?.operator).toBe('3.0.0');
+});
+
+test('proxies keep their version while the new one would not start with their settings', async () => {
+  const config = { accessLog: 'former' };
+  expect(reasonsOf(await serve({ config, version: '0.3.0' }))).not.toContain('InvalidConfig');
+  put({ config });
+  expect(JSON.stringify(await settle())).toContain('no longer possible');
+  expect(deployment()?.spec.template.spec.containers[0].image).toBe('gantry:0.3.0');
 });

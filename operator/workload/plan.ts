@@ -80,6 +80,8 @@ export interface WorkloadPlan<Quiet = QuietUnitAction, Disruptive = DisruptiveUn
   readonly disruptive: Disruptive | undefined;
   /** Keys of `config` that the role would refuse, with the reason. */
   readonly refusedKeys: ReadonlyMap<string, string>;
+  /** Why a process of the operator's version would not start with its file. */
+  readonly whyUnstartable?: string | undefined;
   /** By unit name, the hash of the live settings that the unit's process should have. */
   readonly settingsHashes: ReadonlyMap<string, string>;
 }

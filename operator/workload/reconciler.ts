@@ -25,6 +25,7 @@ import { actionsOf, carryOut, type Findings, reportInvalidSpec } from './carry-o
 import type { Workload, WorkloadPlan } from './plan.ts';
 import { withPodUser } from './pod-user.ts';
 import type { Refusals } from './refusals.ts';
+import { isOldRelease } from './release.ts';
 import { keepsPods, type RenderedBy, renderedNote, renderingOf } from './rendered-by.ts';
 import { ignoreStuckAfterChange } from './rolling-update/plan.ts';
 
@@ -99,6 +100,11 @@ export async function reconcileWorkload<
   const rendering = renderingOf(object, context.version, kind.referred?.(seen));
   const observed = { ...seen, keepsPods: keepsPods(object, rendering) };
   const plan = kind.plan(observed, keys);
+  const hold = findStartHold(plan, manifest.spec);
+  if (hold !== undefined) {
+    await reportInvalidSpec(object, context, hold);
+    return {};
+  }
   const pass = { object, manifest, observed, plan, keys, context };
   const status = await carryOut<Action, Status>(object, context, {
     plan,
@@ -121,6 +127,19 @@ export async function reconcileWorkload<
   const pollMs = kind.pollMs?.(manifest) ?? POLL_MS;
   const wantedMs = kind.requeueAfterMs?.(plan) ?? outcomeOf(status).requeueAfterMs ?? pollMs;
   return { requeueAfterMs: Math.min(wantedMs, pollMs) };
+}
+
+/** No template changes either, so that a lost pod comes back with the version that can start. */
+function findStartHold(
+  { whyUnstartable }: WorkloadPlan<unknown, unknown>,
+  spec: ImageSpec,
+): Unusable | undefined {
+  if (whyUnstartable === undefined || isOldRelease(spec)) return undefined;
+  const [path, message] = [
+    'spec.config',
+    `new pods would not start, so all stay as they are. ${whyUnstartable}`,
+  ];
+  return { reason: 'InvalidSpec', message: `${path}: ${message}`, problems: [{ path, message }] };
 }
 
 function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {

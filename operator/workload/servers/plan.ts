@@ -63,7 +63,7 @@ export function planServers(
     progressDeadlineMs: PROGRESS_DEADLINE_MS,
     dataOwnerOf: () => dataOwner({ component, metadata, version }),
   });
-  const { properties, refused } = checkProperties(wanted, file, keys);
+  const { properties, refused, whyUnstartable } = checkProperties(wanted, file, keys);
   const { annotations } = metadata;
   const settingsPlans = planSettings(servers, () => properties, {
     annotations,
@@ -79,6 +79,7 @@ export function planServers(
       freesLostPods: manifest.spec.recovery.forceDeletePodsOfDeletedNodes,
     }),
     refusedKeys: refused,
+    whyUnstartable,
     settingsHashes: hashesOf(settingsPlans),
   };
 }

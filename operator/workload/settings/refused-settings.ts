@@ -5,6 +5,8 @@ export interface CheckedProperties {
   /** The settings that the role will start with. */
   readonly properties: Properties;
   readonly refused: ReadonlyMap<string, string>;
+  /** Why this version would not start even with `properties`. An earlier version may. */
+  readonly whyUnstartable?: string;
 }
 
 /**
@@ -27,6 +29,10 @@ export function checkProperties(
   const properties = Object.fromEntries(kept);
   const left = keys.refusals(properties);
   if (left.size === 0) return { properties, refused };
-  // Each key is valid by itself, but the combination is invalid. Keep the current file.
-  return { properties: current ?? properties, refused: new Map([...refused, ...left]) };
+  // Each key is valid by itself, but the combination is invalid. Keep the current file if that helps.
+  if (current !== undefined && keys.refusals(current).size === 0) {
+    return { properties: current, refused: new Map([...refused, ...left]) };
+  }
+  const byKey = new Map([...refused].filter(([key]) => !left.has(key)));
+  return { properties, refused: byKey, whyUnstartable: [...left.values()].join('; ') };
 }

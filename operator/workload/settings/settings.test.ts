@@ -20,6 +20,7 @@ const keys = keyTable({
     name: text({ fallback: '', doc: '' }),
   },
   elsewhere: { ignored: [], refused: {} },
+  check: ({ name, traceOn }) => (name === 'quiet' && traceOn ? ['quiet brokers do not trace'] : []),
 });
 const options = { keys, unmanaged: new Set<string>() };
 
@@ -160,6 +161,28 @@ describe('a file', () => {
     expect(judged.properties).toEqual({ hours: '5', traceOn: 'false' });
     expect([...judged.refused.keys()]).toEqual(['hours']);
     expect(checkProperties({ hours: 'few' }, undefined, keys).properties).toEqual({});
+  });
+
+  const bad = { name: 'quiet', traceOn: 'true' };
+
+  test('stays if a new combination is refused', () => {
+    expect(checkProperties(bad, { hours: '5' }, keys)).toEqual({
+      properties: { hours: '5' },
+      refused: new Map([['', 'quiet brokers do not trace']]),
+    });
+  });
+
+  test('that only an earlier version accepts follows the spec, and its process gets settings', () => {
+    const wanted = { ...bad, hours: '5' };
+    for (const current of [bad, undefined]) {
+      expect(checkProperties(wanted, current, keys)).toEqual({
+        properties: wanted,
+        refused: new Map(),
+        whyUnstartable: 'quiet brokers do not trace',
+      });
+    }
+    const { actions } = planUnitSettings(unit({ hours: '72' }), wanted, options);
+    expect(actions[0]).toMatchObject({ changes: { hours: '5' } });
   });
 });
 

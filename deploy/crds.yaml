@@ -4548,7 +4548,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -5149,7 +5149,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: "True: only peers and clients may connect. False: there is no policy. Left out, only the ports between servers are closed, unless another policy selects the pods."
+                      description: "True: only peers and clients may connect. False: there is no policy. Left out, only the ports between servers are closed, unless other policies may select the pods."
                     clients:
                       type: array
                       description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace, of `allowedNamespaces` and of its Tenants.
@@ -8493,7 +8493,6 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      default: false
                     logOnly:
                       type: boolean
                       default: false
@@ -8794,7 +8793,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -9264,8 +9263,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
-                      default: false
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -9619,7 +9617,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -10074,7 +10072,6 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      default: false
                     logOnly:
                       type: boolean
                       default: false
@@ -10414,7 +10411,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -10862,8 +10859,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
-                      default: false
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -11261,7 +11257,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -12232,7 +12228,6 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      default: false
                     logOnly:
                       type: boolean
                       default: false
@@ -12815,7 +12810,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -12843,6 +12838,10 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
+                - rule: "!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)"
+                  message: "it cannot be removed while it is true: write false to serve everybody"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.enabled
             status:
               type: object
               properties:
@@ -14250,8 +14249,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
-                      default: false
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -14910,7 +14908,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -14938,6 +14936,10 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
+                - rule: "!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)"
+                  message: "it cannot be removed while it is true: write false to serve everybody"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.enabled
             status:
               type: object
               properties:
@@ -15927,7 +15929,6 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      default: false
                     logOnly:
                       type: boolean
                       default: false
@@ -16265,7 +16266,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -16843,8 +16844,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
-                      default: false
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -17246,7 +17246,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth

@@ -35,7 +35,7 @@ export {
   childrenOf,
   labelsOfChildren,
 } from './kinds/cluster-children.ts';
-export { serversSignIn, withSafeDefaults, withSigningServers } from './kinds/cluster-defaults.ts';
+export { serversSignIn, withSafeDefaults } from './kinds/cluster-defaults.ts';
 export {
   issuerNames,
   securityFields,
@@ -66,6 +66,7 @@ export {
   clusterManifest,
   publishingGuards,
   type RocketMQCluster,
+  serversOf,
 } from './kinds/rocketmq-cluster.ts';
 export { type Tenant, tenantName, tenantPrefixes } from './kinds/tenant.ts';
 export { TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from './kinds/topic.ts';

@@ -129,13 +129,15 @@ describe('the defaults of a new cluster', () => {
     await expect(wanted(manifest(''))).rejects.toThrow('say whether the cluster has users');
   });
 
-  test('a cluster of an earlier release starts as it was', async () => {
+  test('a cluster of an earlier release keeps what its clients see, and its servers sign', async () => {
     const { folder, desired } = await started(manifest('auth: { enabled: false }'));
     const { hasSafeDefaults: _mark, ...former } = desired;
     folder.saveDesired(former);
     folder.saveManifest(manifest(PUBLISHED));
     await started(manifest(PUBLISHED));
-    expect(settings(await wanted(manifest(PUBLISHED)))).not.toMatch(/autoCreate|serverUserPath/);
+    const again = settings(await wanted(manifest(PUBLISHED)));
+    expect(again).not.toContain('autoCreate');
+    expect(again).toContain('serverUserPath=');
   });
 });
 

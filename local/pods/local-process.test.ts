@@ -17,10 +17,7 @@ interface Here {
 }
 
 function run(text: string, { prefix, port = 9876 }: Here = { prefix: '127.70.1' }): LocalProcess[] {
-  const objects = componentObjects(
-    readManifest(text, { file: 'it.yaml', hasSafeDefaults: false }),
-    '1.2.3',
-  );
+  const objects = componentObjects(readManifest(text, { file: 'it.yaml' }), '1.2.3');
   const pods = podsOf(objects);
   const networks = allocate(placesOf(pods, objects), { prefix, firstPort: 20_000, before: {} });
   return localProcesses({
@@ -29,6 +26,7 @@ function run(text: string, { prefix, port = 9876 }: Here = { prefix: '127.70.1' 
     networks: expose(networks, pods, { host: '127.0.0.1', port }),
     // The folders are under /tmp, which is a mount path too: no path may be replaced twice.
     folders: { claims: '/tmp/state/claims', pods: '/tmp/state/pods' },
+    secretOf: (volume) => (volume === 'server-user' ? {} : undefined),
   });
 }
 
@@ -75,6 +73,8 @@ describe('the quickstart as processes', () => {
       fileReservedTime=72
       flushDiskType=SYNC_FLUSH
       namesrvAddr=127.0.0.1\\:9876
+      serverUserPath=/tmp/state/pods/quickstart-broker-0-0/server-user
+      signAsRole=true
       storePathRootDir=/tmp/state/claims/data-quickstart-broker-0-0/store
       ",
       ]

@@ -1,15 +1,17 @@
 /** Fields for authentication, the network policy and monitoring. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
-import type { Rule } from '../schema/rule.ts';
+import type { Rule, TransitionRule } from '../schema/rule.ts';
 import { duration, oneOf, opaqueList } from '../schema/scalars.ts';
 import { issuerFields } from './sign-in.ts';
 
 const authFields = () => ({
-  enabled: Type.Boolean({
-    default: false,
-    description: 'Whether clients must sign in, and may do only what their rules allow.',
-  }),
+  enabled: Type.Optional(
+    Type.Boolean({
+      description:
+        'Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.',
+    }),
+  ),
   logOnly: Type.Boolean({
     default: false,
     description: 'Requests that would be refused are served, and only logged and counted.',
@@ -61,16 +63,27 @@ export const clusterAuthBlock = () =>
 export type AuthSpec = Static<ReturnType<typeof authBlock>>;
 
 export function hasServerUser({ enabled, serversSignIn }: AuthSpec): boolean {
-  return enabled || serversSignIn === true;
+  return enabled === true || serversSignIn === true;
 }
 
 export function authRule<Spec extends { readonly auth: AuthSpec }>(): Rule<Spec> {
   return {
     path: 'spec.auth',
-    cel: '!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)',
+    cel: '!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)',
     holds: ({ spec: { auth } }) => !hasServerUser(auth) || auth.serverSecretName !== undefined,
     message:
       'only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`',
+  };
+}
+
+/** Brokers would refuse their stores after this change, and so stop serving. */
+export function authTransition<Spec extends { readonly auth: AuthSpec }>(): TransitionRule<Spec> {
+  return {
+    path: 'spec.auth.enabled',
+    cel: '!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)',
+    holds: (now, before) =>
+      before.spec.auth.enabled !== true || now.spec.auth.enabled !== undefined,
+    message: 'it cannot be removed while it is true: write false to serve everybody',
   };
 }
 
@@ -89,7 +102,7 @@ export const clusterNetworkPolicyBlock = () =>
   block({
     enabled: Type.Boolean({
       description:
-        'True: only peers and clients may connect. False: there is no policy. Left out, only the ports between servers are closed, unless another policy selects the pods.',
+        'True: only peers and clients may connect. False: there is no policy. Left out, only the ports between servers are closed, unless other policies may select the pods.',
     }),
     clients: opaqueList({
       description:

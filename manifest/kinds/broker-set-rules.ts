@@ -1,7 +1,7 @@
 /** Rules for a `BrokerSet` across its fields, and the fields that are refused. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { authRule } from '../fields/access.ts';
+import { authRule, authTransition } from '../fields/access.ts';
 import { backupsUnimplemented, restoreTransition } from '../fields/backup.ts';
 import { bucketRules } from '../fields/bucket.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
@@ -240,6 +240,7 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
   },
   ...storageTransitions<BrokerSetSpec>(),
   restoreTransition<BrokerSetSpec>(),
+  authTransition<BrokerSetSpec>(),
 ];
 
 export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[] = [

@@ -1,6 +1,6 @@
 /**
  * The defaults of a RocketMQCluster that differ from those of its components. A cluster that was
- * created without them never gets them, because its clients may rely on what it does. Pure.
+ * created without `withSafeDefaults` never gets it, because its clients may rely on what it does. Pure.
  */
 import { annotations } from '../vocabulary/annotations.ts';
 import { type ClusterSpec, type RocketMQCluster, serversOf } from './rocketmq-cluster.ts';
@@ -20,22 +20,9 @@ export function withSafeDefaults(cluster: RocketMQCluster): RocketMQCluster {
   };
 }
 
-/** The operator derives this mark from the running servers, and never stores it. */
-type Marked = RocketMQCluster & { readonly hasSigningServers?: true };
-
-/**
- * Servers that sign their calls go on doing so when `auth` is turned off. A master whose log has
- * passwords refuses replicas that do not sign, even with `logOnly`.
- */
-export function withSigningServers(cluster: RocketMQCluster): Marked {
-  return { ...cluster, hasSigningServers: true };
-}
-
 /** Whether the servers sign their calls to each other even while the cluster has no users. */
-export function serversSignIn({ metadata, spec, hasSigningServers }: Marked): boolean {
-  const hasOwn = serversOf(spec).some((one) => one !== undefined && hasOwnUsers(one));
-  const hasSafeDefaults = metadata.annotations[annotations.safeDefaults.name] === 'true';
-  return (hasSafeDefaults || hasSigningServers === true) && !hasOwn;
+export function serversSignIn({ spec }: RocketMQCluster): boolean {
+  return !serversOf(spec).some((one) => one !== undefined && hasOwnUsers(one));
 }
 
 function hasOwnUsers({

@@ -48,15 +48,16 @@ export function securityFields(
   return { ...tlsFields(cluster, kind === 'Proxy'), ...authFields(cluster, kind) };
 }
 
-/** A server's own `auth` that names no users does not take the servers' identity away. */
+/** A server's own `auth` that names no users keeps the servers' identity, and the cluster's `enabled`. */
 export function ownAuthFields(
   cluster: RocketMQCluster,
   kind: Role,
   own: Readonly<Record<string, unknown>>,
 ): object {
-  if (kind === 'Proxy' || !serversSignIn(cluster)) return {};
+  if (kind === 'Proxy') return {};
   const logOnly = own['logOnly'] === true || cluster.spec.auth?.logOnly === true;
-  return { auth: { ...own, ...withoutUsers(cluster, kind, logOnly).auth } };
+  const identity = serversSignIn(cluster) && identityOf(cluster, logOnly);
+  return { auth: { ...chosenOpenness(cluster), ...own, ...identity } };
 }
 
 function tlsFields({ metadata, spec }: RocketMQCluster, isProxy: boolean): object {
@@ -84,8 +85,19 @@ function authFields(cluster: RocketMQCluster, kind: Role): object {
   return { auth: { ...common, serverSecretName: serverSecret, adminSecretName } };
 }
 
-function withoutUsers(cluster: RocketMQCluster, kind: Role, logOnly: boolean): { auth?: object } {
-  if (kind === 'Proxy' || !serversSignIn(cluster)) return logOnly ? { auth: { logOnly } } : {};
-  const { serverSecret } = securityNames(cluster.metadata);
-  return { auth: { logOnly, serversSignIn: true, serverSecretName: serverSecret } };
+function withoutUsers(cluster: RocketMQCluster, kind: Role, logOnly: boolean): object {
+  // An open proxy checks nothing, and each change of its settings would restart it.
+  if (kind === 'Proxy') return {};
+  const signing = serversSignIn(cluster) ? identityOf(cluster, logOnly) : logOnly && { logOnly };
+  const auth = { ...chosenOpenness(cluster), ...signing };
+  return Object.keys(auth).length === 0 ? {} : { auth };
+}
+
+/** Only a written `enabled: false` lets brokers serve the store of a secured cluster to everybody. */
+function chosenOpenness({ spec }: RocketMQCluster): object {
+  return spec.auth?.enabled === false ? { enabled: false } : {};
+}
+
+function identityOf({ metadata }: RocketMQCluster, logOnly: boolean): object {
+  return { logOnly, serversSignIn: true, serverSecretName: securityNames(metadata).serverSecret };
 }

@@ -49,7 +49,6 @@ spec:
     expect(set && brokerProperties(set, facts)).toEqual({
       autoCreateTopicEnable: 'false',
       maxMessageSize: '1',
-      authenticationEnabled: 'false',
       signAsRole: 'true',
       serverUserPath: '/etc/gantry-server-user',
       brokerClusterName: 'orders',
@@ -62,6 +61,24 @@ spec:
       diskSpaceCleanForciblyRatio: '85',
       diskSpaceWarningLevelRatio: '90',
     });
+  });
+
+  const SEPARATE = 'kind: BrokerSet\nspec:\n  nameServers: { addresses: ["ns:9876"] }';
+  const CLUSTER = 'kind: RocketMQCluster\nspec:\n  brokerSets:\n  - name: main';
+
+  test.each([
+    [SEPARATE, undefined],
+    [`${SEPARATE}\n  auth: { logOnly: true }`, undefined],
+    [`${SEPARATE}\n  auth: { enabled: false }`, 'false'],
+    [CLUSTER, undefined],
+    [`${CLUSTER}\n  auth: { enabled: false }`, 'false'],
+    [`${CLUSTER}\n    auth: { logOnly: true }\n  auth: { enabled: false }`, 'false'],
+  ])('opens a store with users only if a person has written that: %j', (text, value) => {
+    const head = 'apiVersion: gantrymq.io/v1\nmetadata: { name: it }';
+    const files = readManifest(`${head}\n${text}`, { file: 'it.yaml' }).brokerSets.map((set) =>
+      brokerProperties(set, { group: 'g', nameServers: [] }),
+    );
+    expect(files.map((file) => file['authenticationEnabled'])).toEqual([value]);
   });
 
   test.each([

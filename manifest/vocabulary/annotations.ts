@@ -90,8 +90,8 @@ export const annotations = {
   },
   safeDefaults: {
     name: 'gantrymq.io/safe-defaults',
-    by: 'person',
-    doc: '`"true"` on a RocketMQCluster from before 0.4.0: it gets the defaults of a new one, for good. Sends create no topics, servers sign their calls, and `auth` brings TLS. Components of new clusters have it too.',
+    by: 'operator',
+    doc: 'On the components of a RocketMQCluster that was created by 0.4.0 or later. By default its sends create no topics, and its `auth` brings TLS.',
   },
   scope: {
     name: 'gantrymq.io/scope',

@@ -118,6 +118,20 @@ export const conditionTypes = {
       None: 'No component has one.',
     },
   },
+  ServerPortsClosed: {
+    doc: 'Of a RocketMQCluster: whether only its servers can copy the log, vote or register a broker.',
+    isAsked: true,
+    reasons: {
+      Closed: 'Servers refuse such calls unless another server has signed them.',
+      Closing: 'The operator closes the ports by itself; the message says what it waits for.',
+      OlderVersion: 'A component runs a version before 0.4.0; the message names it.',
+      OtherBrokers:
+        'Brokers that the cluster does not own use its servers, and would be locked out; the message names them.',
+      ByChoice: 'The spec opens the ports, for example by `auth.logOnly`.',
+      OwnUsers: 'A component has users of its own, so the operator gives no server an identity.',
+      Unknown: 'The cluster is paused or invalid, and has not been checked before.',
+    },
+  },
   UpgradePending: {
     doc: 'Of a RocketMQCluster: it keeps its pods for now, although a new operator has another version or other pod templates for them.',
     isAsked: false,

@@ -13,6 +13,7 @@ import {
 } from '../../manifest/mod.ts';
 import { backupsOfComponent, type SetBackups } from '../backup/summary.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
+import type { Release } from '../workload/release.ts';
 import type { RenderedBy } from '../workload/rendered-by.ts';
 
 /** The security fields as stored in the API server. If the CRD is older, defaults may be missing. */
@@ -42,12 +43,6 @@ export interface LiveComponent extends KubeObject {
   };
 }
 
-/** The fields that select the version. They change only when it is the component's turn to upgrade. */
-export interface Release {
-  readonly version?: string | undefined;
-  readonly image?: string | undefined;
-}
-
 export interface Work {
   readonly reason: ReasonOf<'Reconciling'>;
   readonly message: string;
@@ -58,6 +53,7 @@ export interface LiveChild {
   readonly name: string;
   readonly uid: string;
   readonly isDeleting: boolean;
+  /** It changes only when it is the component's turn to upgrade. */
   readonly release: Release;
   /** Whether the component is ready with its current spec. */
   readonly isReady: boolean;

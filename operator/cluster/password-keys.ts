@@ -26,7 +26,7 @@ const KEY = /^[A-Za-z\d+/]{43}=/gm;
 /** As the first line, it keeps passwords plain until all brokers of a running cluster have the keys. */
 const WAITING = 'none # ';
 /** The time of that wait counts only once all brokers run a version that reads the keys. */
-const UNTIL_UPGRADED = `${WAITING}until all brokers are upgraded`;
+const UNTIL_UPGRADED = `${WAITING}until the cluster has auth, and all brokers are upgraded`;
 const WITHOUT_KEYS = /^0\.[0-3]\./;
 
 /** Adds `passwordKeys` to `next`, the coming content of the servers' Secret. */
@@ -53,7 +53,7 @@ export async function withPasswordKeys(
     await writeLastingSecret(context, clusterMetadata(metadata, nameOf(metadata.name)), { keys });
   }
   const versions = children.flatMap(({ kind, version }) => (kind === 'BrokerSet' ? [version] : []));
-  const wait = findWaitingLine(present, versions, facts);
+  const wait = findWaitingLine(present, { hasUsers, versions }, facts);
   const passwordKeys = wait === undefined ? keys : `${wait}\n${keys}`;
   return { ...next, data: { ...next.data, passwordKeys } };
 }
@@ -66,17 +66,23 @@ function keyOf(password: string): string {
   return createHmac('sha256', password).update('the key of stored passwords').digest('base64');
 }
 
-/** A broker set has no version while its pods differ. */
+interface Brokers {
+  /** Without `auth`, no Secret outlives the cluster. So passwords that were plain stay plain. */
+  readonly hasUsers: boolean;
+  /** A broker set has no version while its pods differ. */
+  readonly versions: readonly (string | undefined)[];
+}
+
 function findWaitingLine(
   present: SecretContent | undefined,
-  versions: readonly (string | undefined)[],
+  { hasUsers, versions }: Brokers,
   facts: RotationFacts,
 ): string | undefined {
   const hasOld = versions.some((version) => WITHOUT_KEYS.test(version ?? ''));
   if (present === undefined) return hasOld ? UNTIL_UPGRADED : undefined;
   const { passwordKeys } = present.data;
   if (passwordKeys && !passwordKeys.startsWith(WAITING)) return undefined;
-  if (hasOld || versions.includes(undefined)) return UNTIL_UPGRADED;
+  if (hasOld || !hasUsers || versions.includes(undefined)) return UNTIL_UPGRADED;
   const wait = findWait(present) ?? { step: 'Announcing', sinceMs: facts.nowMs };
   return isStepOver(wait, facts) ? undefined : `${WAITING}${formatRotation(wait)}`;
 }

@@ -43,7 +43,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   groups: 1,
   readyGroups: 1,
   addresses: [],
-  security: {},
+  security: { auth: { serversSignIn: true, serverSecretName: 'orders-server-user' } },
   annotations: {},
   ...changes,
   isSettled: changes.isSettled ?? changes.isReady ?? true,
@@ -109,11 +109,12 @@ describe('components are created', () => {
     expect(actions({ manifest, children: [] })).toEqual(['Apply NameServer/orders 9.9.9']);
   });
 
-  test('with only the fields that the user wrote', () => {
+  test('with only the fields that the user wrote, and the identity of the servers', () => {
     const manifest = manifestOf({ brokerSets: [set('main', { groups: 2 }), set('more')] });
     const [, first, second] = planCluster(observed({ manifest })).actions;
     expect(first && specOf(first)['groups']).toBe(2);
     expect(second && Object.keys(specOf(second)).toSorted()).toEqual([
+      'auth',
       'clusterName',
       'durability',
       'nameServers',

@@ -15,7 +15,9 @@ import {
   type RocketMQCluster,
   type StalledReason,
 } from '../../manifest/mod.ts';
-import type { LiveChild, Release } from './components.ts';
+import type { Release } from '../workload/release.ts';
+import type { LiveChild } from './components.ts';
+import { type Identities, waitsForIdentity } from './identities.ts';
 import { findSecurityPatch, isLeavingSet } from './leaving-sets.ts';
 
 export interface Observed {
@@ -29,6 +31,7 @@ export interface Observed {
   readonly foreign: readonly string[];
   /** The operator's version. It is used if the spec names no version. */
   readonly version: string;
+  readonly lacksServerSecret?: boolean | undefined;
   /** The component that may now update its pods to the templates of a new operator version. */
   readonly renewed?: LiveChild | undefined;
 }
@@ -48,6 +51,8 @@ export type ClusterAction =
   /** Allows the set to be deleted without a drain. Its messages are lost. */
   | { readonly kind: 'SkipDrain'; readonly child: LiveChild }
   | { readonly kind: 'Remove'; readonly child: LiveChild };
+
+type Apply = ClusterAction & { readonly kind: 'Apply' };
 
 export interface Stalled {
   readonly reason: StalledReason;
@@ -85,11 +90,12 @@ export function planCluster(observed: Observed): ClusterPlan {
   const { applies, waiting, heldBy } = planChildren(wanted, observed.children);
   const others = observed.children.filter(({ kind }) => kind !== 'Proxy');
   const removal = planRemovals(manifest, wanted, others);
+  const identities = { ...observed, manifest };
   return {
     actions: [
       ...(hasFinalizer ? [] : [{ kind: 'AddFinalizer' } as const]),
-      ...applies,
-      ...planLeavingSets(manifest, observed.children),
+      ...applies.map((one) => ({ ...one, child: withoutEarlyIdentity(one.child, identities) })),
+      ...planLeavingSets(identities),
       ...(waiting.length === 0 ? planTemplateRollout(observed, applies) : []),
       ...removal.actions,
       ...planProxyRemoval(manifest, observed.children),
@@ -160,8 +166,8 @@ export function shownChild({ kind, name }: LiveChild): string {
 function planChildren(
   wanted: readonly Child[],
   live: readonly LiveChild[],
-): Pick<ClusterPlan, 'waiting' | 'heldBy'> & { readonly applies: ClusterAction[] } {
-  const applies: ClusterAction[] = [];
+): Pick<ClusterPlan, 'waiting' | 'heldBy'> & { readonly applies: Apply[] } {
+  const applies: Apply[] = [];
   const waiting: string[] = [];
   /** The first component that is not settled. All later components wait for it. */
   let heldBy: string | undefined;
@@ -179,7 +185,7 @@ function planChildren(
 }
 
 interface Step {
-  readonly apply?: ClusterAction & { readonly kind: 'Apply' };
+  readonly apply?: Apply;
   readonly isWaiting: boolean;
   /** Whether the component is up to date and ready, so that the next one may begin. */
   readonly isSettled: boolean;
@@ -227,6 +233,19 @@ function withRelease(child: Child, release: Release): Child {
   return { ...child, manifest: { ...child.manifest, spec } };
 }
 
+function withoutEarlyIdentity(child: Child, identities: Identities): Child {
+  const now = identities.children.find((one) => shownChild(one) === childName(child));
+  const spec = specOf(child);
+  if (!waitsForIdentity(spec, now, identities)) return child;
+  const {
+    logOnly: _log,
+    serversSignIn: _signs,
+    serverSecretName: _name,
+    ...auth
+  } = spec['auth'] as Spec;
+  return { ...child, manifest: { ...child.manifest, spec: { ...spec, auth } } };
+}
+
 /** Lets a component roll out new pod templates. Not needed in an upgrade, which includes them. */
 function planTemplateRollout(
   { renewed }: Observed,
@@ -237,10 +256,13 @@ function planTemplateRollout(
 }
 
 /** Plans changes to leaving sets as patches. An apply could recreate a set that was just deleted. */
-function planLeavingSets(cluster: RocketMQCluster, live: readonly LiveChild[]): ClusterAction[] {
-  return live.filter(isLeavingSet).flatMap((child) => {
-    const spec = findSecurityPatch(cluster, child);
-    return spec === undefined ? [] : [{ kind: 'PatchSpec', child, spec }];
+function planLeavingSets(identities: Identities): ClusterAction[] {
+  return identities.children.filter(isLeavingSet).flatMap((child) => {
+    const patch = findSecurityPatch(identities.manifest, child) ?? {};
+    const { auth: _auth, ...others } = patch;
+    const waits = waitsForIdentity({ ...child.release, ...patch }, child, identities);
+    const spec = waits ? others : patch;
+    return Object.keys(spec).length === 0 ? [] : [{ kind: 'PatchSpec', child, spec }];
   });
 }
 

@@ -92,7 +92,8 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
   const { wait, version, renewed } = turnOf(object, parts.turns, context);
   const seen = observe(object, read, { ...context, version });
   const { exposure, security } = await keepAccess(object, seen, parts, context);
-  const observed = { ...seen, manifest: security?.cluster ?? seen.manifest, renewed };
+  const { cluster: manifest = seen.manifest, lacksServerSecret } = security ?? {};
+  const observed = { ...seen, manifest, lacksServerSecret, renewed };
   const plan = planCluster(observed);
   const results = await act(object, plan.actions, context);
   reportUndoneScaling(object, observed, results, context);
@@ -160,13 +161,13 @@ function nextReconcile(
 async function keepAccess(
   object: LiveCluster,
   { manifest: cluster, children, isPaused, isDeleting }: Observed,
-  { operatorNamespace }: Parts,
+  { operatorNamespace, served }: Parts,
   context: Context,
 ): Promise<{ readonly exposure?: Exposure; readonly security?: Security }> {
   if (cluster === undefined || isPaused || isDeleting) return {};
   const exposure = await expose(object, cluster, context);
   const securing = { object, cluster: exposure.cluster, children, operatorNamespace, context };
-  const security = await secure({ ...securing, externalPorts: exposure.podPorts });
+  const security = await secure({ ...securing, served, externalPorts: exposure.podPorts });
   const running = COMPONENTS.flatMap((resource) =>
     context.caches.of<LiveComponent>(resource).ownedBy(object.metadata),
   ).map((one) => ({ ...one, isSettled: liveChild(one).isSettled }));
@@ -241,7 +242,7 @@ function observe(object: LiveCluster, read: Read, { caches, version }: Context):
       isOwn(one, object) || (wanted.has(nameOf(one)) && isOrphan(one, object, CLUSTER_LABEL)),
   );
   const foreign = nearby.filter((one) => !own.includes(one)).map(nameOf);
-  const isSafe = own.length === 0 || [object, ...own].some(hasSafeDefaults);
+  const isSafe = own.length === 0 || own.some(hasSafeDefaults);
   return {
     manifest: manifest && isSafe ? withSafeDefaults(manifest) : manifest,
     isPaused: metadata.annotations?.[annotations.paused.name] === 'true',

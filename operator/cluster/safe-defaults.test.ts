@@ -1,14 +1,10 @@
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/operator/kube-context.ts';
-import { KubeError, type KubeObject, resources } from '../kube/mod.ts';
+import { type KubeObject, resources } from '../kube/mod.ts';
 import { clusterReconciler } from './reconciler.ts';
 
-const reconciler = clusterReconciler(
-  { pauseMs: 0, isSupervised: false, window: '' },
-  'gantry',
-  'ops',
-);
+const reconciler = clusterReconciler({ pauseMs: 0, isSupervised: false, window: '' });
 const COMPONENTS = [resources.nameServers, resources.brokerSets, resources.proxies];
 const OFF = { auth: { enabled: false } };
 const CLOSED = { auth: { enabled: true }, tls: { mode: 'Enforcing' } };
@@ -22,9 +18,9 @@ beforeEach(() => {
 const settle = () => world.settle(reconciler as never, 'orders');
 const components = () => COMPONENTS.flatMap((one) => world.context.caches.of(one).all());
 
-function put(spec: object, annotations = {}): Promise<void> {
+function put(spec: object): Promise<void> {
   const head = { apiVersion: 'gantrymq.io/v1alpha1', kind: 'RocketMQCluster' };
-  const metadata = { name: 'orders', namespace: 'shop', annotations };
+  const metadata = { name: 'orders', namespace: 'shop' };
   world.put({ ...head, metadata, spec: { brokerSets: [{ name: 'main' }], ...spec } });
   return settle();
 }
@@ -38,8 +34,8 @@ function report(): Promise<void> {
   return settle();
 }
 
-async function apply(spec: object, annotations = {}): Promise<void> {
-  await put(spec, annotations);
+async function apply(spec: object): Promise<void> {
+  await put(spec);
   for (let step = 0; step < 5; step++) await report();
 }
 
@@ -70,19 +66,10 @@ test('a new cluster creates no topics, its servers sign their calls, and `auth` 
   expect(set()).toMatchObject({ tls: { mode: 'Permissive' }, auth: { enabled: true } });
 });
 
-test('a stored cluster stays as it is, and on request first only logs unsigned servers', async () => {
-  await stored({});
-  expect(JSON.stringify(set())).not.toMatch(/autoCreate|serversSignIn/);
-  await put({}, { 'gantrymq.io/safe-defaults': 'true' });
-  expect(set()).toMatchObject({ auth: { serversSignIn: true, logOnly: true } });
-  await apply({});
-  expect(set()).toMatchObject({ auth: { serversSignIn: true, logOnly: false } });
-});
-
 test('the servers of a stored cluster go on signing when `auth` is turned off', async () => {
   await stored({ auth: { enabled: true } });
   await apply(OFF);
-  expect(set()).toMatchObject({ auth: { serversSignIn: true, logOnly: false } });
+  expect(set()).toMatchObject({ auth: { enabled: false, serversSignIn: true } });
   expect(JSON.stringify(set())).not.toContain('autoCreate');
 });
 
@@ -121,53 +108,4 @@ test('a listener that was open on purpose stays published while it is secured', 
   await apply(secured);
   expect(proxy()).toContain('LoadBalancer');
   expect(proxy()).not.toContain('allowUnauthenticated');
-});
-
-describe('the default network policy', () => {
-  interface Rule {
-    readonly from?: object[];
-    readonly ports?: { protocol: string; port: number; endPort?: number }[];
-  }
-  const policy = () =>
-    world.find(resources.networkPolicies, 'orders')?.spec as { ingress: Rule[] } | undefined;
-
-  test('closes only the ports between servers', async () => {
-    await put(OFF);
-    const rules = policy()?.ingress ?? [];
-    const open = rules.flatMap(({ from, ports = [] }) => (from === undefined ? ports : []));
-    const closed = Array.from({ length: 65_535 }, (_, at) => at + 1).filter(
-      (one) => !open.some(({ port, endPort = port }) => port <= one && one <= endPort),
-    );
-    expect(closed).toEqual([9878, 10_912, 40_911]);
-    expect(JSON.stringify(rules[0]?.from)).toContain('"kubernetes.io/metadata.name":"ops"');
-  });
-
-  test.each([
-    [{ podSelector: {} }, false],
-    [{ podSelector: { matchLabels: { tier: 'data' } } }, false],
-    [{ podSelector: { matchExpressions: [{ key: 'web', operator: 'DoesNotExist' }] } }, false],
-    [{ podSelector: { matchLabels: { tier: 'web' } } }, true],
-    [{ podSelector: {}, policyTypes: ['Egress'] }, true],
-  ])('beside a policy with %j, it stays: %o', async (spec, stays) => {
-    await put(OFF);
-    const labels = { 'gantrymq.io/cluster': 'orders', tier: 'data' };
-    world.put({
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { name: 'a', namespace: 'shop', labels },
-    });
-    const head = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
-    world.put({ ...head, metadata: { name: 'theirs', namespace: 'shop' }, spec });
-    await settle();
-    expect(policy() !== undefined).toBe(stays);
-  });
-
-  test('is left out for pods in the network of their node, and without the right to write it', async () => {
-    await put({ ...OFF, nameServer: { overrides: { pod: { spec: { hostNetwork: true } } } } });
-    expect(policy()).toBeUndefined();
-    const error = new KubeError('no', { status: 403, reason: 'Forbidden' });
-    world.refusal = { plural: 'networkpolicies', error };
-    await put(OFF);
-    expect([policy(), condition('Stalled')]).toEqual([undefined, undefined]);
-  });
 });

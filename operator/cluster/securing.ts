@@ -1,17 +1,19 @@
 /** The input and the result of each step that reconciles one of a cluster's Secrets. */
-import type { RocketMQCluster } from '../../manifest/mod.ts';
+import type { ClusterStatus, RocketMQCluster } from '../../manifest/mod.ts';
 import type { Context, KubeObject } from '../kube/mod.ts';
+import type { ServedKinds } from '../workload/served-kinds.ts';
 import type { LiveChild } from './components.ts';
 import type { Stalled } from './plan.ts';
 
 export interface Securing {
-  readonly object: KubeObject;
+  readonly object: KubeObject & { readonly status?: ClusterStatus };
   readonly cluster: RocketMQCluster;
   readonly children: readonly LiveChild[];
   /** The ports of pods that outside clients reach. */
   readonly externalPorts: readonly number[];
   /** The namespace of the pods of the operator. */
   readonly operatorNamespace?: string | undefined;
+  readonly served: ServedKinds;
   readonly context: Context;
 }
 

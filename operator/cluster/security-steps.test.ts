@@ -1,11 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import {
-  childrenOf,
-  type RocketMQCluster,
-  readObject,
-  withSigningServers,
-} from '../../manifest/mod.ts';
+import { childrenOf, type RocketMQCluster, readObject } from '../../manifest/mod.ts';
 import { runsOf } from '../../test/form.ts';
 import type { GivenSecurity, LiveChild } from './components.ts';
 import { findSecurityPatch } from './leaving-sets.ts';
@@ -96,14 +91,17 @@ class Components {
     return [tls?.mode ?? 'Disabled', tls?.clientAuth ?? 'None', !!auth?.enabled, !!auth?.logOnly];
   }
 
-  /** `logOnly` is live, so a pod may have that of any later spec. */
+  /** Except in proxies, `logOnly` is live. So a pod may have that of any later spec. */
   get problems(): string[] {
     const pods = this.all.flatMap(({ kind, pods: specs }) =>
       specs.map(({ tls, brokerTls, auth }, at) => ({
         calls: (kind === 'Proxy' ? brokerTls : tls)?.mode ?? 'Disabled',
         signs: auth?.enabled === true,
         refuses:
-          auth?.enabled === true && specs.slice(at).some((later) => later.auth?.logOnly !== true),
+          auth?.enabled === true &&
+          specs
+            .slice(at, kind === 'Proxy' ? at + 1 : undefined)
+            .some((later) => later.auth?.logOnly !== true),
       })),
     );
     const modes = new Set(pods.map(({ calls }) => calls));
@@ -135,8 +133,7 @@ test('whenever the wish changes and the operator stops, no server refuses anothe
         for (const at of PLACES) components.settle(at);
       }
       expect(components.reconcile(wanted)).toBeUndefined();
-      const signs = components.all[0]?.pods[0]?.auth?.serversSignIn === true;
-      const fresh = new Components(signs ? withSigningServers(wanted) : wanted);
+      const fresh = new Components(wanted);
       expect(components.all.slice(0, LEAVING)).toEqual(fresh.all.slice(0, LEAVING));
       expect(components.modesAt(LEAVING)).toEqual(fresh.modesAt(LEAVING));
     }),

@@ -9,9 +9,9 @@ import {
   type RocketMQCluster,
   securityNames,
   serversSignIn,
-  withSigningServers,
 } from '../../manifest/mod.ts';
 import { concernsPods, type LiveChild } from './components.ts';
+import { isUnsigned } from './identities.ts';
 import { withKeptProtection } from './kept-protection.ts';
 import { followsCluster, isLeavingSet } from './leaving-sets.ts';
 
@@ -31,10 +31,12 @@ export interface Available {
   readonly auth: boolean;
 }
 
+/** `mayHaveGuests`: brokers that do not sign may rely on the servers. See `guests.ts`. */
 export function nextSteps(
   wanted: RocketMQCluster,
   children: readonly LiveChild[],
   available: Available,
+  mayHaveGuests = false,
 ): Steps {
   const running = children.filter((child) => !child.isDeleting || isLeavingSet(child));
   const isSettled = running.every(hasOnlyCurrentPods);
@@ -42,10 +44,10 @@ export function nextSteps(
     running.filter((child) => !child.isDeleting || followsCluster(wanted, child, block));
   const followers = { tls: following('tls'), auth: following('auth'), isSettled };
   const kept = withKeptProtection(wanted, followers);
-  const signs = followers.auth.some((child) => signsAsServer(wanted, child));
-  const goal = signs ? withSigningServers(kept.cluster) : kept.cluster;
+  const goal = kept.cluster;
   const tls = tlsStep(goal, followers.tls, { isSettled, isAvailable: available.tls });
-  const auth = authStep(goal, followers.auth, { isSettled, isAvailable: available.auth });
+  const facts = { isSettled, isAvailable: available.auth, mayHaveGuests };
+  const auth = authStep(goal, followers.auth, facts);
   const waits = [kept.state, tls.state, auth.state].filter((state) => state !== undefined);
   return {
     cluster: { ...goal, spec: { ...goal.spec, ...tls.fields, ...auth.fields } },
@@ -59,6 +61,7 @@ export function nextSteps(
 interface Facts {
   readonly isSettled: boolean;
   readonly isAvailable: boolean;
+  readonly mayHaveGuests?: boolean;
 }
 
 interface Step {
@@ -98,35 +101,37 @@ function authStep(wanted: RocketMQCluster, running: readonly LiveChild[], facts:
   const levels = running.map(levelOf);
   const level = nextLevel(goal, running, levelOf, facts);
   // `logOnly` stays set for a while after `enabled` is switched off. `authProperties` explains why.
-  const isOpening = !facts.isSettled && running.some((one) => inheritsLogOnly(wanted, one));
+  const mustStay = !facts.isSettled || facts.mayHaveGuests === true;
+  const isOpening = mustStay && running.some((one) => inheritsLogOnly(wanted, one));
   const isLenient = isOpening || levels.includes(MIDDLE) || toleratesUnsigned(wanted, running);
   const logOnly = level === MIDDLE || (level === OPEN && isLenient);
-  const fields = { auth: { ...spec.auth, enabled: level > OPEN, logOnly } };
+  const isLeftOut = level === OPEN && spec.auth?.enabled === undefined;
+  const fields = { auth: { ...spec.auth, ...(!isLeftOut && { enabled: level > OPEN }), logOnly } };
   if (level === goal) return { fields };
   return { fields, state: level === OPEN ? 'auth is off' : 'auth only logs' };
 }
 
 /** Without users: whether some servers sign their calls, and must serve others that do not. */
 function toleratesUnsigned(wanted: RocketMQCluster, running: readonly LiveChild[]): boolean {
-  const isUnsigned = ({ kind, security }: LiveChild): boolean =>
-    kind !== 'Proxy' && security.auth?.serverSecretName === undefined;
   if (serversSignIn(wanted)) return wanted.spec.auth?.logOnly === true || running.some(isUnsigned);
-  return running.some((one) => signsAsServer(wanted, one) && inheritsAuth(wanted, one));
+  return running.some((one) => signsAsServer(wanted, one) && !findOwnAuth(wanted, one));
 }
 
 /** Whether the component has `logOnly` from the cluster, and not from an `auth` of its own. */
 function inheritsLogOnly(wanted: RocketMQCluster, child: LiveChild): boolean {
-  return child.security.auth?.logOnly === true && inheritsAuth(wanted, child);
+  const own = findOwnAuth(wanted, child);
+  const follows = own === undefined || (own.logOnly !== true && serversSignIn(wanted));
+  return child.security.auth?.logOnly === true && follows;
 }
 
-function inheritsAuth({ metadata, spec }: RocketMQCluster, child: LiveChild): boolean {
+function findOwnAuth({ metadata, spec }: RocketMQCluster, child: LiveChild) {
   const given = {
     NameServer: spec.nameServer,
     Controller: spec.controller,
     BrokerSet: spec.brokerSets.find(({ name }) => `${metadata.name}-${name}` === child.name),
     Proxy: spec.proxy,
   }[child.kind];
-  return given?.auth === undefined;
+  return given?.auth;
 }
 
 /** The next security level. A leaving set can delay the step to `goal`, but cannot revert it. */
@@ -144,7 +149,7 @@ function nextLevel(
   return isStepDone || levels.includes(goal) ? goal : MIDDLE;
 }
 
-function hasOnlyCurrentPods(child: LiveChild): boolean {
+export function hasOnlyCurrentPods(child: LiveChild): boolean {
   const isPaused = child.annotations[annotations.paused.name] === 'true';
   // A leaving set is never ready, so check that it has no work in progress instead.
   const isIdle = isLeavingSet(child) && child.stalled === undefined && !concernsPods(child.work);

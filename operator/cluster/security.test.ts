@@ -149,7 +149,10 @@ describe('the keys of passwords', () => {
     await apply(spec);
     expect(await lines()).toEqual([expect.stringMatching(/^none #/), first]);
     const durations = { Announcing: 1000, Retiring: 1000 };
-    const cluster = { metadata: { name: 'orders', namespace: 'shop' }, spec: { brokerSets: [] } };
+    const cluster = {
+      metadata: { name: 'orders', namespace: 'shop' },
+      spec: { brokerSets: [], auth: { enabled: true } },
+    };
     let servers = { data: await secret('orders-server-user') };
     const isPlainAt = async (nowMs: number, version: string | undefined, isHealthy = true) => {
       const children = [{ kind: 'BrokerSet', version }];
@@ -168,7 +171,7 @@ describe('the keys of passwords', () => {
 });
 
 test('a running cluster is left alone until the Secrets that it names are usable', async () => {
-  await apply({});
+  await apply({ auth: { enabled: false } });
   const before = specOf('nameServers', 'orders');
   const spec = {
     tls: { mode: 'Enforcing', issuer: { type: 'Secret', secretName: 'mine' } },

@@ -22,11 +22,13 @@ import {
 } from '../secrets/secret.ts';
 import { findApiProblem } from '../workload/refusals.ts';
 import { areReady, keepCertificate } from './cluster-certificate.ts';
+import { findGuests } from './guests.ts';
 import { keepNetworkPolicy } from './network-policy.ts';
 import { msUntilKeysAreUsed, withPasswordKeys } from './password-keys.ts';
 import type { Stalled } from './plan.ts';
 import type { Kept, Securing } from './securing.ts';
 import { nextSteps } from './security-steps.ts';
+import { type PortsCondition, portsCondition } from './server-ports.ts';
 import { keepIssuers } from './sign-in.ts';
 import { readSharedPassword } from './site-secret.ts';
 
@@ -36,14 +38,18 @@ export interface Security {
   /** Why the cluster's security does not match its spec yet. */
   readonly pending: string | undefined;
   readonly status: Pick<ClusterStatus, 'tls' | 'auth'>;
-  /** The time until the next step of a rotation. */
+  readonly ports: PortsCondition;
+  readonly lacksServerSecret: boolean;
+  /** The time until the next step of a rotation, or of closing the ports. */
   readonly requeueAfterMs: number;
 }
+
+const CLOSING_POLL_MS = 5000;
 
 const UNUSED: Kept<never> = { isAvailable: true };
 
 export async function secure(securing: Securing): Promise<Security> {
-  const { cluster: wanted, children } = securing;
+  const { object, cluster: wanted, children } = securing;
   // While security is being switched off, the components still need the Secrets.
   const next = nextSteps(wanted, children, { tls: true, auth: true }).cluster;
   const hasTls = (next.spec.tls?.mode ?? 'Disabled') !== 'Disabled';
@@ -52,16 +58,20 @@ export async function secure(securing: Securing): Promise<Security> {
     next.spec.auth?.enabled === true ? keepPasswords(securing) : keepIdentities(securing, next),
   );
   const policy = await unlessRefused(() => keepNetworkPolicy(securing));
-  const { cluster, pending } = nextSteps(wanted, children, {
-    tls: tls.isAvailable,
-    auth: auth.isAvailable,
-  });
+  const guests = await findGuests(securing);
+  const available = { tls: tls.isAvailable, auth: auth.isAvailable };
+  const { cluster, pending } = nextSteps(wanted, children, available, guests?.length !== 0);
+  const before = object.status?.conditions;
+  const ports = portsCondition({ wanted, stepped: cluster, children, guests, before });
+  const closing = { requeueAfterMs: ports.reason === 'Closing' ? CLOSING_POLL_MS : Infinity };
   return {
     cluster,
     problem: tls.problem ?? auth.problem ?? policy.problem,
     pending: tls.waiting ?? auth.waiting ?? pending,
     status: statusOf(cluster, tls, auth),
-    requeueAfterMs: Math.min(tls.requeueAfterMs ?? Infinity, auth.requeueAfterMs ?? Infinity),
+    ports,
+    lacksServerSecret: !auth.isAvailable,
+    requeueAfterMs: Math.min(...[tls, auth, closing].map((one) => one.requeueAfterMs ?? Infinity)),
   };
 }
 

@@ -14,8 +14,9 @@ import { clusterBackupConditions, clusterBackupStatus } from '../backup/summary.
 import { stampConditions } from '../kube/mod.ts';
 import { neededActions } from '../site/needed-actions.ts';
 import { siteConditions } from '../site/status.ts';
+import type { Release } from '../workload/release.ts';
 import { stalledPhase } from '../workload/status.ts';
-import type { LiveChild, Release, Work } from './components.ts';
+import type { LiveChild, Work } from './components.ts';
 import type { Exposure } from './external.ts';
 import { type MonitoringCondition, NOT_CHECKED } from './monitoring.ts';
 import {
@@ -27,6 +28,7 @@ import {
   wantedChildren,
 } from './plan.ts';
 import type { Security } from './security.ts';
+import { PORTS_NOT_CHECKED } from './server-ports.ts';
 import type { Wait } from './upgrade-order.ts';
 
 export interface StatusFacts {
@@ -41,7 +43,7 @@ export interface StatusFacts {
   /** Undefined when monitoring was not checked. */
   readonly monitoring: MonitoringCondition | undefined;
   /** Undefined when security was not checked. */
-  readonly security?: Pick<Security, 'pending' | 'status'> | undefined;
+  readonly security?: Pick<Security, 'pending' | 'ports' | 'status'> | undefined;
   /** Undefined when the external Services were not checked. */
   readonly exposure?: Pick<Exposure, 'pending' | 'address'> | undefined;
   /** Undefined when the dashboard was not checked. */
@@ -241,7 +243,8 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
       : [{ type: 'UpgradePending', status: 'True', ...facts.wait } as const]),
     needsAction(facts),
     redundancyOf(observed, standing),
-    monitoringOf(facts),
+    facts.monitoring ?? lastCondition(facts, NOT_CHECKED),
+    facts.security?.ports ?? lastCondition(facts, PORTS_NOT_CHECKED),
     ...clusterBackupConditions(observed.children),
     ...siteConditions(facts.site),
   ];
@@ -281,15 +284,12 @@ function redundancyOf({ children }: Observed, { missing }: PhaseFacts): StatedCo
 
 const PAUSED = `nothing is changed while the annotation ${annotations.paused.name} is "true"`;
 
-function monitoringOf({ monitoring, before }: StatusFacts): MonitoringCondition {
-  if (monitoring !== undefined) return monitoring;
-  for (const condition of before.conditions ?? []) {
-    if (condition.type === 'MonitoringApplied') {
-      const { type, status, reason, message } = condition;
-      return { type, status, reason, message };
-    }
-  }
-  return NOT_CHECKED;
+/** For a condition that was not checked this time. */
+function lastCondition({ before }: StatusFacts, unknown: StatedCondition): StatedCondition {
+  const last = before.conditions?.find(({ type }) => type === unknown.type);
+  if (last === undefined) return unknown;
+  const { lastTransitionTime: _time, observedGeneration: _generation, ...stated } = last;
+  return stated;
 }
 
 function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCondition {

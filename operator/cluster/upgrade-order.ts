@@ -6,7 +6,7 @@
  */
 import { annotations, type ClusterStatus, type ReasonOf } from '../../manifest/mod.ts';
 import { type KubeObject, timeText } from '../kube/mod.ts';
-import type { Release } from './components.ts';
+import type { Release } from '../workload/release.ts';
 import type { TemplateRollout } from './template-rollout.ts';
 import { isOpen } from './upgrade-window.ts';
 

@@ -4547,7 +4547,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -5148,7 +5148,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: "True: only peers and clients may connect. False: there is no policy. Left out, only the ports between servers are closed, unless another policy selects the pods."
+                      description: "True: only peers and clients may connect. False: there is no policy. Left out, only the ports between servers are closed, unless other policies may select the pods."
                     clients:
                       type: array
                       description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace, of `allowedNamespaces` and of its Tenants.

@@ -304,7 +304,6 @@ metadata:
     gantrymq.io/broker-set: hot
 data:
   broker.conf: |
-    authenticationEnabled=false
     autoCreateTopicEnable=false
     brokerClusterName=orders
     brokerName=orders-hot-0
@@ -415,7 +414,7 @@ spec:
         gantrymq.io/cluster: hot
         gantrymq.io/broker-set: hot
       annotations:
-        gantrymq.io/restart-hash: 066010260f897804
+        gantrymq.io/restart-hash: 33cff94be38ecc1e
     spec:
       serviceAccountName: hot-broker
       automountServiceAccountToken: false
@@ -581,7 +580,6 @@ metadata:
     gantrymq.io/broker-set: hot
 data:
   broker.conf: |
-    authenticationEnabled=false
     autoCreateTopicEnable=false
     brokerClusterName=orders
     brokerName=orders-hot-1
@@ -692,7 +690,7 @@ spec:
         gantrymq.io/cluster: hot
         gantrymq.io/broker-set: hot
       annotations:
-        gantrymq.io/restart-hash: cfbf9fab5f180682
+        gantrymq.io/restart-hash: 8dc4f63a0c706304
     spec:
       serviceAccountName: hot-broker
       automountServiceAccountToken: false

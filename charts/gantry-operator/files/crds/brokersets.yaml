@@ -734,7 +734,6 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      default: false
                     logOnly:
                       type: boolean
                       default: false
@@ -1317,7 +1316,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -1345,6 +1344,10 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
+                - rule: "!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)"
+                  message: "it cannot be removed while it is true: write false to serve everybody"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.enabled
             status:
               type: object
               properties:
@@ -2752,8 +2755,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
-                      default: false
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -3412,7 +3414,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -3440,6 +3442,10 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
+                - rule: "!has(oldSelf.auth.enabled) || !oldSelf.auth.enabled || has(self.auth.enabled)"
+                  message: "it cannot be removed while it is true: write false to serve everybody"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth.enabled
             status:
               type: object
               properties:

@@ -258,7 +258,6 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      default: false
                     logOnly:
                       type: boolean
                       default: false
@@ -559,7 +558,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
@@ -1029,8 +1028,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients must sign in, and may do only what their rules allow.
-                      default: false
+                      description: Whether clients must sign in, and may do only what their rules allow. Left out, brokers refuse a secured store.
                     logOnly:
                       type: boolean
                       description: Requests that would be refused are served, and only logged and counted.
@@ -1384,7 +1382,7 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
-                - rule: "!(self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
+                - rule: "!(has(self.auth.enabled) && self.auth.enabled || has(self.auth.serversSignIn) && self.auth.serversSignIn) || has(self.auth.serverSecretName)"
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth

@@ -1,8 +1,9 @@
 /**
  * Keeps the NetworkPolicy of a cluster.
  *
- * Invariant: the default policy opens nothing that another NetworkPolicy has closed. Policies add up,
- * so it exists only while no other one selects a pod of the cluster.
+ * Invariant: the default policy opens nothing that another policy has closed. Policies add up, so it
+ * exists only while no other NetworkPolicy selects a pod of the cluster, and Kubernetes has none of
+ * `OTHER_POLICY_KINDS`. Without it, the servers still refuse calls that no server has signed.
  */
 import {
   CLUSTER_LABEL,
@@ -38,6 +39,21 @@ interface LivePolicy extends KubeObject {
   readonly spec: { readonly podSelector?: Selector; readonly policyTypes?: readonly string[] };
 }
 
+/**
+ * Kinds whose restrictions an allowing NetworkPolicy can lift. The operator may not read them, and they
+ * select pods in languages of their own. So it is enough that Kubernetes serves one.
+ */
+const OTHER_POLICY_KINDS = [
+  { apiVersion: 'crd.projectcalico.org/v1', plural: 'globalnetworkpolicies' },
+  { apiVersion: 'projectcalico.org/v3', plural: 'globalnetworkpolicies' },
+  { apiVersion: 'cilium.io/v2', plural: 'ciliumnetworkpolicies' },
+  { apiVersion: 'cilium.io/v2', plural: 'ciliumclusterwidenetworkpolicies' },
+  { apiVersion: 'crd.antrea.io/v1beta1', plural: 'clusternetworkpolicies' },
+  { apiVersion: 'networking.k8s.aws/v1alpha1', plural: 'clusternetworkpolicies' },
+  { apiVersion: 'policy.networking.k8s.io/v1alpha1', plural: 'baselineadminnetworkpolicies' },
+  { apiVersion: 'policy.networking.k8s.io/v1alpha2', plural: 'clusternetworkpolicies' },
+];
+
 export async function keepNetworkPolicy(securing: Securing): Promise<Kept<never>> {
   const { object, cluster, externalPorts, operatorNamespace, context } = securing;
   const enabled = cluster.spec.networkPolicy?.enabled;
@@ -56,7 +72,8 @@ export async function keepNetworkPolicy(securing: Securing): Promise<Kept<never>
 async function applyDefault(securing: Securing): Promise<boolean> {
   const { object, cluster, operatorNamespace, context } = securing;
   try {
-    if (usesHostNetwork(cluster) || (await hasOtherPolicy(securing))) return false;
+    if (usesHostNetwork(cluster) || (await hasOtherKind(securing))) return false;
+    if (await hasOtherPolicy(securing)) return false;
     await applyChild(context, object, serverPortsPolicy(cluster, { operatorNamespace }));
     return true;
   } catch (error) {
@@ -73,6 +90,11 @@ function usesHostNetwork(cluster: RocketMQCluster): boolean {
     cluster.spec.dashboard,
   ];
   return specs.some((spec) => (spec as WithOverrides)?.overrides?.pod?.spec?.hostNetwork === true);
+}
+
+async function hasOtherKind({ served, context }: Securing): Promise<boolean> {
+  for (const kind of OTHER_POLICY_KINDS) if (await served.has(kind, context)) return true;
+  return false;
 }
 
 async function hasOtherPolicy({ object, cluster: { metadata }, context }: Securing) {

@@ -84,7 +84,7 @@ export interface KubeClient {
   /** Also succeeds if the object is gone, or another object has its name. */
   remove(resource: Resource, key: Key, options: RemoveOptions): Promise<void>;
   /** Whether the API server knows the resource. Used to detect add-ons. */
-  serves(resource: Resource): Promise<boolean>;
+  serves(resource: Pick<Resource, 'apiVersion' | 'plural'>): Promise<boolean>;
 }
 
 /** Per-caller settings of the client, and hooks that are called for each write. */
@@ -257,7 +257,7 @@ class BoundClient implements KubeClient {
     }
   }
 
-  async serves({ apiVersion, plural }: Resource): Promise<boolean> {
+  async serves({ apiVersion, plural }: Pick<Resource, 'apiVersion' | 'plural'>): Promise<boolean> {
     const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
     try {
       const { resources = [] } = (await this.#read(root)) as Discovery;

@@ -40,7 +40,7 @@ export class KubeContext {
   readonly context: Context;
   /** While this is set, writes of this kind of object throw the error. */
   refusal: { readonly plural: string; readonly error: Error } | undefined;
-  /** Plurals of the kinds that add-ons have installed. */
+  /** Plurals of the kinds that add-ons have installed, perhaps after an API version and a space. */
   readonly addOns = new Set<string>();
   assignsUsers = false;
   tokenIssuer = () => Promise.resolve({ issuer: 'https://kubernetes', keys: [{ kid: 'first' }] });
@@ -139,7 +139,8 @@ export class KubeContext {
         if (object?.metadata.uid === uid) this.#end(resource, object);
         return Promise.resolve();
       },
-      serves: ({ plural }) => Promise.resolve(this.addOns.has(plural)),
+      serves: ({ apiVersion, plural }) =>
+        Promise.resolve(this.addOns.has(plural) || this.addOns.has(`${apiVersion} ${plural}`)),
     };
   }
 

@@ -7,15 +7,16 @@ import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Credentials } from '../../../client/mod.ts';
 import { definitions } from '../../../manifest/mod.ts';
 import { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
-import { PROGRAMS } from '../api-server.ts';
+import { CLUSTER, PROGRAMS, run } from '../api-server.ts';
 import { DashboardPage } from '../dashboard-page.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { type Ledger, type LedgerReport, untilGroupsAcknowledge } from '../ledger.ts';
-import type { RealNodes } from '../real-nodes.ts';
+import { GANTRY, type RealNodes } from '../real-nodes.ts';
 import { until } from '../until.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -49,10 +50,20 @@ export const SLOW_MS = 180_000;
 export class Namespace {
   readonly nodes: RealNodes;
   readonly name: string;
+  /** The variables that sign its clients in. */
+  readonly #user: readonly string[];
 
-  constructor(nodes: RealNodes, name: string) {
+  constructor(nodes: RealNodes, name: string, user?: Credentials) {
     this.nodes = nodes;
     this.name = name;
+    this.#user = user
+      ? [`GANTRY_ACCESS_KEY=${user.accessKey}`, `GANTRY_SECRET_KEY=${user.secretKey}`]
+      : [];
+  }
+
+  /** The same namespace, with clients that sign in as `user`. */
+  as(user: Credentials | undefined): Namespace {
+    return new Namespace(this.nodes, this.name, user);
   }
 
   static async create(nodes: RealNodes, name: string): Promise<Namespace> {
@@ -179,7 +190,16 @@ export class Namespace {
 
   /** Runs `gantry admin` in the cluster's network, with its names. */
   admin(cluster: string, ...args: readonly string[]): Promise<string> {
-    return this.nodes.gantry(['admin', ...args, '-n', this.nameServer(cluster)]);
+    const command = [
+      'env',
+      ...this.#user,
+      GANTRY,
+      'admin',
+      ...args,
+      '-n',
+      this.nameServer(cluster),
+    ];
+    return run(CLUSTER, ['exec', '--name', this.nodes.name, ...command]);
   }
 
   async send(cluster: string, topic: string, body: string): Promise<void> {
@@ -201,7 +221,13 @@ export class Namespace {
       folder: scratch.path,
     };
     const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-    await using ledger = this.nodes.inside([process.execPath, LEDGER, ...flags]);
+    await using ledger = this.nodes.inside([
+      'env',
+      ...this.#user,
+      process.execPath,
+      LEDGER,
+      ...flags,
+    ]);
     const acknowledged = join(scratch.path, 'acknowledged.jsonl');
     await until(
       () => (statSync(acknowledged, { throwIfNoEntry: false })?.size ?? 0) > 0,

@@ -280,7 +280,7 @@ const changedSpecs: typeof specs = {
   BrokerSet: fc
     .tuple(
       withStorage,
-      some({ restore, groupPrefix: oneOf('it-a', 'it-b'), clusterName: oneOf('it', 'that') }),
+      some({ auth, restore, groupPrefix: oneOf('it-a', 'it-b'), clusterName: oneOf('it', 'that') }),
       oneOf(
         {},
         { controllers: { ref: { name: 'a' } } },

@@ -20,6 +20,9 @@ let firstPods: readonly unknown[];
 
 const CHART = 'charts/gantry-operator';
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const OPEN = ['--set', 'auth.enabled=false'];
+/** With this option the servers get no identity. The old CRDs have no field for one without `auth`. */
+const config = { innerClientAuthenticationCredentials: '{}' };
 const NO_CLUSTER = { type: 'Ready', reason: 'ClusterNotFound' };
 
 beforeAll(async () => {
@@ -76,7 +79,7 @@ async function storeAs(version: string): Promise<void> {
 }
 
 test('the operator runs clusters with CRDs that serve only v1alpha1', async () => {
-  await world.server.apply(clusterManifest());
+  await world.server.apply(clusterManifest({ config }));
   await changeTopic('v1alpha1', 'a', 1);
   await changeTopic('v1alpha1', 'b', 1);
   firstPods = await pods();
@@ -106,7 +109,7 @@ test('after the upgrade, manifests of both versions describe the same objects', 
   await helm('upgrade', 'operator', join(root, CHART));
   await changeTopic('v1', 'a', 4);
   const { metadata } = await world.require('rocketmqclusters', 'it');
-  await world.server.apply(clusterManifest().replace('/v1alpha1', '/v1'));
+  await world.server.apply(clusterManifest({ config }).replace('/v1alpha1', '/v1'));
   expect((await world.require('rocketmqclusters', 'it')).metadata).toMatchObject({
     uid: metadata.uid,
     generation: metadata.generation,
@@ -117,9 +120,9 @@ test('after the upgrade, manifests of both versions describe the same objects', 
 
 test('the chart of a cluster keeps its object when it changes from v1alpha1 to v1', async () => {
   const uid = async () => (await world.require('rocketmqclusters', 'orders', 'mq')).metadata.uid;
-  await helm('install', 'orders', join(earlier, 'charts/gantry-cluster'));
+  await helm('install', 'orders', join(earlier, 'charts/gantry-cluster'), ...OPEN);
   const before = await uid();
-  await helm('upgrade', 'orders', join(root, 'charts/gantry-cluster'));
+  await helm('upgrade', 'orders', join(root, 'charts/gantry-cluster'), ...OPEN);
   expect(await uid()).toBe(before);
   await helm('rollback', 'orders');
   expect(await uid()).toBe(before);
@@ -155,6 +158,6 @@ test('after the way back, the old operator manages objects that were applied as 
     earlier,
   );
   await changeTopic('v1alpha1', 'a', 6);
-  await world.server.apply(clusterManifest({ groups: 2 }));
+  await world.server.apply(clusterManifest({ config, groups: 2 }));
   expect(await pods()).toHaveLength(3);
 });

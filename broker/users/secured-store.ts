@@ -13,6 +13,6 @@ export function requireChosenAccess(
   if (!users.stored.values().some(({ versions }) => (versions?.size ?? 0) > 0)) return;
   throw new StoreError(
     'BadOption',
-    `Cannot serve ${storePathRootDir} to everybody: it has the users of a secured cluster. Set authenticationEnabled=true, or write authenticationEnabled=false to open it`,
+    `Cannot serve ${storePathRootDir} to everybody: it has the users of a secured cluster. Set authenticationEnabled=true, or write authenticationEnabled=false to open it. In a manifest, that is auth.enabled`,
   );
 }

@@ -156,9 +156,13 @@ test('in a flood of connections, a first send yields to connected clients, and i
     // A gap in the backlog does not end the flood: a client may have tried to connect before.
     waits.ms = 0;
     expect(await statusOf(await connect())).toBe(429);
-    await sleep(runtime.clock, 6000);
+    // The server still counts as overloaded, but an idle one refuses nobody.
+    for (let count = 0; count < 6; count++) {
+      await sleep(runtime.clock, 100);
+      expect(await statusOf(connected)).toBe(200);
+    }
     expect(await statusOf(await connect())).toBe(200);
-    expect([counts.served, counts.refused]).toEqual([5, 2]);
+    expect([counts.served, counts.refused]).toEqual([11, 2]);
   }));
 
 test('if each send has its own connection, those that wait are served, and those that left are not', () =>

@@ -9,10 +9,14 @@
 import type { Overload } from '../../runtime/mod.ts';
 
 const CREDIT_MAX = 4096;
+/** A backlog may empty for a moment while clients still try to connect. */
+const GAP_MS = 500;
 
 export class FirstSends {
   readonly #overload: Overload;
   #credit = 0;
+  /** When a connection had last waited too long. */
+  #floodMs = Number.NEGATIVE_INFINITY;
 
   constructor(overload: Overload) {
     this.#overload = overload;
@@ -25,8 +29,10 @@ export class FirstSends {
   /** `waitedMs` is how long the connection may have waited for the server. Counts the refusal. */
   refuses(waitedMs: number): boolean {
     const overload = this.#overload;
-    if (this.#credit === 0 || !(overload.provesLate(waitedMs) || overload.isOverloaded))
-      return false;
+    if (this.#credit === 0) return false;
+    const nowMs = overload.nowMs();
+    if (overload.provesLate(waitedMs) || overload.isTooLongNow(waitedMs)) this.#floodMs = nowMs;
+    if (nowMs - this.#floodMs > GAP_MS) return false;
     this.#credit--;
     overload.countRefusal();
     return true;

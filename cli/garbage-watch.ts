@@ -22,7 +22,7 @@ export function watchGarbage(
   memory: Memory = ownMemory(),
 ): void {
   if (memoryBytes > WATCHED_BYTES_MAX) return;
-  /** The least use since the last collection. Memory returns to the system a little later. */
+  /** The least use since the last collection. The heap returns memory to the system a little later. */
   let leastBytes = Number.POSITIVE_INFINITY;
   clock.every(CHECK_MS, () => {
     const bytes = memory.residentBytes();
@@ -38,13 +38,32 @@ function ownMemory(): Memory {
   let collect: (() => void) | undefined;
   return {
     residentBytes: () => process.memoryUsage.rss(),
-    collect() {
-      // The flag is set late, because changed flags invalidate the compile cache.
-      if (collect === undefined) {
-        process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
-        collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as () => void;
-      }
-      collect();
-    },
+    collect: () => (collect ??= makeCollector())(),
   };
+}
+
+/** Made late, because changed flags invalidate the compile cache. */
+function makeCollector(): () => void {
+  const v8 = process.getBuiltinModule('node:v8');
+  v8.setFlagsFromString('--expose-gc');
+  // Otherwise the buffers would be freed only after the trim.
+  v8.setFlagsFromString('--no-concurrent-array-buffer-sweeping');
+  const collect = process.getBuiltinModule('node:vm').runInNewContext('gc') as () => void;
+  const trim = findTrim();
+  return () => {
+    collect();
+    trim?.(0);
+  };
+}
+
+/** glibc keeps the memory of freed buffers, although buffers of other sizes cannot use it (ADR 34). */
+function findTrim(): ((keptBytes: number) => void) | undefined {
+  try {
+    const load = process.getBuiltinModule('node:module').createRequire(import.meta.url);
+    const koffi = load('koffi') as { load(name: null): { func(declaration: string): () => void } };
+    return koffi.load(null).func('int malloc_trim(size_t)');
+  } catch {
+    // koffi is optional, and other C libraries lack the function.
+    return undefined;
+  }
 }

@@ -56,3 +56,8 @@ describe('readRegistration()', () => {
     expect(() => readRegistration(COMPRESSED.subarray(0, 40), 479, 0)).toThrow(Failure);
   });
 });
+
+test('one topic may not fill a registration, because it is decoded at once', () => {
+  const body = Buffer.from(BODY.toString().replace('NORMAL', 'x'.repeat(5 * 1024 * 1024)));
+  expect(() => readRegistration(body, 479, 0)).toThrow('more than 4194304 bytes in one topic');
+});

@@ -142,7 +142,7 @@ export const httpFiles = ['runtime/http.ts', 'runtime/http-connections.ts', 'run
 export const packages: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['protocol/bytes/crc32.ts'],
   '@exodus/bytes': ['config/file-text.ts'],
-  koffi: ['runtime/node/file-system-sync.ts'],
+  koffi: ['runtime/node/file-system-sync.ts', 'cli/garbage-watch.ts'],
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
   '@kubernetes/client-node': ['operator/kube/'],

@@ -41,6 +41,8 @@ const attributes = codec(tableOf(text));
 
 /** The size of the parts in which a table of topics is decoded. */
 const PART_BYTES = 32 * 1024;
+/** For JSON that is decoded at once. Its texts may need four times as much. */
+const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
 const TABLE_PLACE = ['topicConfigSerializeWrapper', 'topicConfigTable'] as const;
 /** A decoded mapping needs at least as much memory as this many bytes of JSON can. */
 const MAPPING_BYTES_MIN = 64;
@@ -49,6 +51,7 @@ const ITEM_BYTES_MAX = 256 * 1024;
 const MAPPINGS_BYTES_MAX = 2 * 1024 * 1024;
 /** Senders of this version or later append the queue mappings. */
 const MAPPINGS_VERSION = 413;
+const DEFLATE_RATIO_MAX = 1032;
 const ZLIB_FIRST_BYTE = 0x78;
 
 /**
@@ -66,13 +69,13 @@ export function* decodeRegistration(
     return;
   }
   for (const part of splitInnerTable(bytes, TABLE_PLACE, PART_BYTES)) {
-    yield registration.decode(withFewValues(part));
+    yield registration.decode(requireSmall(part));
   }
 }
 
 /** Decodes the registration of a broker before 3.0.11, which has only the table of topics. */
 export function decodeBareRegistration(bytes: Buffer): Registration {
-  const topicConfigSerializeWrapper = topics.decode(withFewValues(bytes));
+  const topicConfigSerializeWrapper = topics.decode(requireSmall(bytes));
   return { filterServerList: [], topicConfigSerializeWrapper };
 }
 
@@ -80,7 +83,10 @@ export function isCompressed(bytes: Buffer): boolean {
   return bytes[0] === ZLIB_FIRST_BYTE;
 }
 
-function withFewValues(json: Buffer): Buffer {
+function requireSmall(json: Buffer): Buffer {
+  if (json.length > WHOLE_BYTES_MAX) {
+    throw tooLarge(`more than ${WHOLE_BYTES_MAX} bytes in one topic, or beside its topics`);
+  }
   if (!hasMoreValues(json, VALUES_MAX)) return json;
   throw tooLarge(`more than ${VALUES_MAX} values of JSON beside its topics`);
 }
@@ -127,7 +133,9 @@ function decodeMappings(reader: PartReader): Map<string, TopicQueueMappingInfo> 
 
 function inflate(bytes: Buffer, maxOutputLength: number): Buffer {
   try {
-    return inflateSync(bytes, { maxOutputLength });
+    // With a single chunk, the result is not copied again. Its unused pages take no memory.
+    const chunkSize = Math.min(maxOutputLength + 1, 1024 + DEFLATE_RATIO_MAX * bytes.length);
+    return inflateSync(bytes, { maxOutputLength, chunkSize });
   } catch (error) {
     const reason =
       error instanceof RangeError

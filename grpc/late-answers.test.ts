@@ -158,7 +158,7 @@ test('in a flood of connections, a first send yields to connected clients, and i
     expect(await statusOf(await connect())).toBe(429);
     // The server still counts as overloaded, but an idle one refuses nobody.
     for (let count = 0; count < 6; count++) {
-      await sleep(runtime.clock, 100);
+      await sleep(runtime.clock, 250);
       expect(await statusOf(connected)).toBe(200);
     }
     expect(await statusOf(await connect())).toBe(200);

@@ -32,6 +32,7 @@ import {
   type Runtime,
   SampledWarning,
   SUSPECT_MS,
+  WAIT_MS_MAX,
 } from '../runtime/mod.ts';
 import {
   AcceptedConnection,
@@ -269,8 +270,11 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     client.account = shares?.newcomers;
     if (shares?.isShared) this.#runtime.network.noteShortTurns?.();
     this.#count(client, false);
-    // With fair shares turns are short, so a pause is needed only to show whether a backlog ends.
-    const needsPause = shares?.isShared !== true || (connection.backlogMs ?? 0) > SUSPECT_MS;
+    // With fair shares turns are short, so a pause is needed only to show whether a backlog ends. If it
+    // does not end, the pause would only add to the wait.
+    const { backlogMs = 0 } = connection;
+    const needsPause =
+      (shares?.isShared !== true || backlogMs > SUSPECT_MS) && backlogMs <= WAIT_MS_MAX;
     // A full server reads from new connections at once, to find the silent ones and close them.
     if (this.#connectionLimit.hasRoom && needsPause) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();

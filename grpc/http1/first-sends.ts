@@ -9,8 +9,8 @@
 import type { Overload } from '../../runtime/mod.ts';
 
 const CREDIT_MAX = 4096;
-/** A backlog may empty for a moment while clients still try to connect. */
-const GAP_MS = 500;
+/** A backlog may empty while clients still try to connect, which they do once a second. */
+const GAP_MS = 1200;
 
 export class FirstSends {
   readonly #overload: Overload;

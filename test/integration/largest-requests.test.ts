@@ -35,6 +35,9 @@ import { SERVED, type Served } from '../servers/usual-requests.ts';
 
 const NETWORK = '127.0.209';
 const NEW_ENTRIES = byForm({ quick: 40, gate: 40, long: 10_000 });
+/** A read adds no entry, and one of the full tables takes long. */
+const READS = byForm({ quick: 40, gate: 40, long: 200 });
+const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
 /** Up to 200 MB. Encoding more would stop this process for longer than it waits for an answer. */
 const ENTRIES_AT_ONCE = 1000;
 const ANSWER_MS = 60_000;
@@ -68,7 +71,8 @@ async function sendRemoting(trial: Trial, served: Served): Promise<void> {
   await trial.send(name, trial.sample(headerShapes(served), 1), within);
   await trial.send(name, trial.sample(bodyShapes(served), row.bodyLimit ? 3 : 1), within);
   if (server === 'nameserver' || server === 'controller') {
-    const many: Shape<Call[]> = ['many with new names', () => manyOf(served, NEW_ENTRIES)];
+    const count = row.actions?.some((it) => CHANGES.has(it)) === true ? NEW_ENTRIES : READS;
+    const many: Shape<Call[]> = ['many with new names', () => manyOf(served, count)];
     const inParts = async (all: readonly Call[]): Promise<void> => {
       for (let at = 0; at < all.length; at += ENTRIES_AT_ONCE) {
         await callAll(cluster, served, all.slice(at, at + ENTRIES_AT_ONCE));

@@ -67,6 +67,12 @@ export const problemTexts = {
     summary: 'The disk of {brokerName} at {address} is {usedRatio} full.',
     advice: 'The broker refuses messages above {refuseRatio}. Enlarge the disk now.',
   },
+  partlyOpen: {
+    severity: 'critical',
+    summary:
+      'The broker of {brokerName} at {address} serves strangers, unlike others of its group.',
+    advice: 'Give all brokers of the group the same authenticationEnabled and accessLogOnly.',
+  },
   keyMissing: {
     severity: 'critical',
     summary: 'The broker of {brokerName} at {address} refuses stored passwords: {error}',

@@ -163,6 +163,10 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ master: disk(0.2, removed('expired')) }],
   [{ master: disk(0.2, removed('givenUp')) }, 'sendsRemoved'],
   [{ master: { diskUsedRatio: 0.91, state: 'read only' } }, 'diskFull', 'masterReadOnly'],
+  [{ master: { refusesStrangers: true }, replica: { refusesStrangers: false } }, 'partlyOpen'],
+  [{ master: { refusesStrangers: false }, replica: { refusesStrangers: true } }, 'partlyOpen'],
+  [{ master: { refusesStrangers: false }, replica: { refusesStrangers: false } }],
+  [{ master: { refusesStrangers: true } }],
   ...(['keyMissing', 'keyFileMissing', 'keyLost'] as const).map(
     (kind) => [{ replica: { keyProblem: { kind, reason: 'why' } } }, kind] as const,
   ),

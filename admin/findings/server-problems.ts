@@ -41,6 +41,7 @@ export function findServerProblems(
       ...masterProblems(group, gaps).filter(([kind]) => hasRoutes || kind !== 'masterNotInRoutes'),
       ...group.replicas.flatMap((replica) => replicaProblems(group, replica)),
       ...stallProblems(topology, group),
+      ...accessProblems(group),
       ...group.replicas.flatMap(diskProblems),
       ...group.replicas.flatMap(keyProblems),
       ...group.replicas.flatMap(backupProblems),
@@ -114,6 +115,13 @@ function stallProblems({ controllers }: Topology, group: BrokerGroup): Problem[]
   if (group.mode !== 'controller' || isLed || findWorkingMaster(group) === undefined) return [];
   const [silent] = silentOf(group.replicas);
   return silent === undefined ? [] : [['sendsMayStall', { address: silent.address }]];
+}
+
+function accessProblems({ replicas }: BrokerGroup): Problem[] {
+  if (!replicas.some(({ refusesStrangers }) => refusesStrangers)) return [];
+  return replicas
+    .filter(({ error, refusesStrangers }) => error === null && refusesStrangers === false)
+    .map(({ address }) => ['partlyOpen', { address }]);
 }
 
 function replicaProblems(group: BrokerGroup, replica: Replica): Problem[] {

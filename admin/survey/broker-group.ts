@@ -142,6 +142,7 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     startTimestamp: broker.startTimestamp,
     retentionMs: broker.settings.last?.retentionMs ?? null,
     aging: findAging(info),
+    refusesStrangers: broker.settings.last?.refusesStrangers,
     keyProblem: findKeyProblem(info),
     ...bucketFactsOf(info),
     transactions: findTransactionFacts(info),

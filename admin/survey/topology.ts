@@ -78,6 +78,8 @@ export interface Replica extends Server, BrokerFigures {
   readonly startTimestamp: number | null;
   readonly retentionMs: number | null;
   readonly aging?: Aging | undefined;
+  /** Whether it enforces authentication. Absent while its settings are unknown. */
+  readonly refusesStrangers?: boolean | undefined;
   /** A problem that the broker reports with the keys that encrypt its passwords. */
   readonly keyProblem?: { readonly kind: string; readonly reason: string } | undefined;
   readonly tier?: TierFacts;

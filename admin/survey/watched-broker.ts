@@ -40,6 +40,7 @@ export interface GroupSettings {
   readonly inSyncMin: number;
   readonly mayWrite: boolean;
   readonly hasSite: boolean;
+  readonly refusesStrangers: boolean;
   readonly retentionMs: number | null;
 }
 
@@ -160,6 +161,7 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
     waitsForAll: awaited === 'all',
     copies,
     inSyncMin,
+    refusesStrangers: isOn('authenticationEnabled') && !isOn('accessLogOnly'),
     hasSite: Boolean(all.get('siteName')),
     mayWrite: (Number(all.get('brokerPermission') ?? PERMISSION.write) & PERMISSION.write) !== 0,
     retentionMs: retentionMsOf(all),

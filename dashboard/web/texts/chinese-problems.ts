@@ -44,6 +44,10 @@ export const CHINESE_PROBLEMS = {
     '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}。',
     '超过 {refuseRatio} 时 Broker 会拒绝写入。请立即扩容磁盘。',
   ],
+  partlyOpen: [
+    '{brokerName} 的节点 {address} 接受未经认证的请求，与同组的其他节点不一致。',
+    '请为该组的所有 Broker 配置相同的 authenticationEnabled 和 accessLogOnly。',
+  ],
   keyMissing: [
     '{brokerName} 的节点 {address} 拒绝已保存的密码：{error}',
     '这些用户无法在该节点登录。请为它配置与其他 Broker 相同的密钥文件。',

@@ -53,7 +53,6 @@ import { withStoredNames } from './storing/stored-names.ts';
 import type { OpenTierThreads } from './tier/tiering.ts';
 import { AuditedReads } from './users/audited-reads.ts';
 import { brokerAccess } from './users/broker-access.ts';
-import { requireChosenAccess } from './users/secured-store.ts';
 
 export interface BrokerOptions {
   /** The broker's properties file. Settings that are changed by request are written to it. */
@@ -106,6 +105,7 @@ export async function startBroker(
   let schedule = (): void => undefined;
   const parts: BrokerParts = await openParts(runtime, config, {
     ...ports,
+    given,
     registry,
     openBucket,
     restored,
@@ -129,7 +129,7 @@ export async function startBroker(
   let groupPort: GroupPort | undefined;
   try {
     await loadTables(parts);
-    requireChosenAccess(config, given, parts.tables.users);
+    parts.securedStore.requireChosenAccess();
     const guard = guardOf(parts, reads);
     await replication.elections.listen?.(furtherPorts(parts, guard));
     server = await listen(parts, served, guard);

@@ -5,7 +5,7 @@
  */
 
 import nodeModule from 'node:module';
-import { exitCodes, exitNameOf } from '../command/mod.ts';
+import { exitCodes, exitNameOf, explain } from '../command/mod.ts';
 import { type ConfigOf, logNotes, type Note, type Options, type Schema } from '../config/mod.ts';
 import {
   ManagementTls,
@@ -177,9 +177,13 @@ function onSignals(
   });
 }
 
-/** Ends the process on an uncaught error. Kubernetes or the supervisor restarts it. */
+/** Ends the process on an uncaught error, or on settings that a role finds wrong while it runs. */
 function endOnBugs({ internalErrors, log }: Runtime, isStateless: boolean): void {
   const end = (error: unknown): void => {
+    if (exitNameOf(error) === 'Refused') {
+      log.error('Ended: the settings must be corrected', { reason: explain(error) });
+      process.exit(exitCodes.Refused.code);
+    }
     log.error('Ended by an error that nobody expected', { error });
     process.exit(exitCodes[exitNameOf(error) === 'Bug' ? 'Bug' : 'Failed'].code);
   };

@@ -181,3 +181,11 @@ test('a store with users is served to everybody only if the options say so', asy
   host.kill();
   await expect(world.startAlone([], host)).rejects.toThrow('users of a secured cluster');
 });
+
+test('the backup of a secured cluster without stored users is not served by omission', async () => {
+  const world = new BackupWorld();
+  const host = await world.startAlone([...BACKED_UP, ...inline(SERVERS.secretKey)]);
+  await world.send(host, 'order');
+  await world.backUp(host);
+  await expect(world.startAlone(world.restoring())).rejects.toThrow('secured cluster');
+});

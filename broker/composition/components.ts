@@ -30,6 +30,7 @@ import { storeOptions } from '../storing/store-options.ts';
 import { type OpenTierThreads, Tiering } from '../tier/tiering.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { KeyRotation } from '../users/key-rotation.ts';
+import { SecuredStore } from '../users/secured-store.ts';
 import { UserSharing } from '../users/user-sharing.ts';
 import {
   addressOf,
@@ -49,6 +50,8 @@ export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
 
 export interface PartsOptions extends Omit<CorePorts, 'listLiteSubscribers'> {
   readonly registry: MetricsRegistry;
+  /** The options that were written. If absent, all count as written. */
+  readonly given?: ReadonlySet<string> | undefined;
   /** Asks the server to run the end-of-turn work in this turn. */
   readonly schedule: () => void;
   /** If absent, the broker takes no backups. */
@@ -131,6 +134,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       light,
       statistics: new Statistics(clock, (key) => totals(counted, key)),
       ...keyUsers,
+      securedStore: createSecuredStore(base, core, options),
       largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {
@@ -228,6 +232,16 @@ function createUserSharing({ runtime, config, store }: Base, core: Core): UserSh
     role: group.role,
     hasEmptyLog: store.writtenEnd === 0,
   });
+}
+
+function createSecuredStore(
+  { config, runtime: { clock }, schedule }: Base,
+  { group: { replication, role }, tables: { metadata, users } }: Core,
+  { given }: PartsOptions,
+): SecuredStore {
+  const secured = new SecuredStore({ clock, config, given, metadata, role, schedule, users });
+  replication.follower.onSecuredMaster = () => secured.onSecuredMaster();
+  return secured;
 }
 
 function createTenantUse(base: Base, core: Core, transactions: Transactions) {

@@ -196,7 +196,12 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
   const { admission, intake } = parts.storing;
   const { transactions } = parts.delivery;
   return {
-    ...copyHandlers({ replication, light: parts.light, isFromBroker }),
+    ...copyHandlers({
+      replication,
+      light: parts.light,
+      securedStore: parts.securedStore,
+      isFromBroker,
+    }),
     ...siteHandlers({ replication, site, admission, isFromBroker }),
     ...lostHandlers({
       replication,
@@ -406,7 +411,7 @@ export function takeOverSettings(
 
 /** Applies changed settings to the parts that cache them. Most settings are read on each use. */
 function followSettings(
-  { config, sending, store, storing, tables }: BrokerParts,
+  { config, securedStore, sending, store, storing, tables }: BrokerParts,
   registration: Registration,
   changed: readonly string[],
 ): void {
@@ -414,6 +419,7 @@ function followSettings(
     sending.addedProperties.follow(config);
     storing.answer.setTracing({ region: config.regionId, traceOn: config.traceOn });
     storing.admission.startAt(config.startAcceptSendRequestTimeStamp);
+    if (changed.includes('accessLogOnly')) securedStore.noteSettings();
     if (changed.includes('maxMessageSize')) store.bodyBytesMax = config.maxMessageSize;
     if (changed.includes('namesrvAddr')) registration.followNameServers();
     if (changed.includes('brokerZones')) registration.refresh();

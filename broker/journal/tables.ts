@@ -73,6 +73,7 @@ export function tablesOf(parts: TableParts) {
     losses: offsets.lossTables.losses,
     positions: offsets.lossTables.positions,
     locks,
+    access: usersTable(users, users.tables.access),
     tenants: usersTable(users, users.tables.tenants),
     deletedUsers: usersTable(users, users.tables.deletedUsers),
     users: usersTable(users, users.tables.users),
@@ -150,7 +151,7 @@ function usersTable<V>(users: Users, table: UsersTable<V>): Table<V> {
     keys: () => table.entries.keys(),
     entryOf: (key) => table.entries.get(key),
     setEntry(key, value) {
-      if (table.set(key, value)) users.onJournalChange();
+      if (table.set(key, value)) for (const run of users.journalListeners) run();
     },
   };
 }

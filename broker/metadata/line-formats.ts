@@ -107,6 +107,7 @@ export function userLines(users: ChangingUsers): LineFormat<UserTable, TableChan
       const { tables } = users;
       const line = {
         ...versions,
+        access: take(tables.access),
         brokerGroups: take(tables.brokerGroups),
         deletedUsers: take(tables.deletedUsers),
         tenants: take(tables.tenants),
@@ -120,6 +121,10 @@ export function userLines(users: ChangingUsers): LineFormat<UserTable, TableChan
       const [groups, deleted] = [all((it) => it.brokerGroups), all((it) => it.deletedUsers)];
       const [tenants, stored] = [all((it) => it.tenants), all((it) => it.users)];
       return {
+        access: withEntries(
+          content.access,
+          all((it) => it.access),
+        ),
         brokerGroups: withEntries(content.brokerGroups, groups),
         deletedUsers: withEntries(content.deletedUsers, deleted),
         tenants: withEntries(content.tenants, tenants),

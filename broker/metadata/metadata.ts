@@ -86,9 +86,10 @@ export interface MetadataParts {
 /** Copies the maps: a save takes several turns, and users and deletions must stay consistent. */
 const usersCodec: TableCodec<UserTable> = {
   decode: (bytes) => userTable.decode(bytes),
-  encodeInParts: ({ deletedUsers, tenants, users, ...rest }) =>
+  encodeInParts: ({ access, deletedUsers, tenants, users, ...rest }) =>
     userTable.encodeInParts({
       ...rest,
+      access: access?.size ? new Map(access) : undefined,
       deletedUsers: new Map(deletedUsers),
       tenants: tenants?.size ? new Map(tenants) : undefined,
       users: new Map(users),

@@ -68,6 +68,8 @@ export class Follower {
   refusal: string | undefined;
   /** Called with each PREPARE_REPLICA answer from a master of this site. */
   onPrepared = (_answer: Prepared): void => undefined;
+  /** Awaited before the log of a secured cluster is copied. */
+  onSecuredMaster = (): Promise<void> => Promise.resolve();
   /**
    * A hook that `../site/` sets. It starts to save a copy of the log from offset `from` on, which may
    * have left the disk. While the copy is not ready, it returns the reason to wait. This follower
@@ -291,6 +293,7 @@ export class Follower {
   async #prepare(master: Address, isWanted: () => boolean): Promise<boolean> {
     const { journal, store } = this.#parts;
     const prepared = await this.#askMaster(master, false);
+    if (prepared?.isSecured === true && isWanted()) await this.onSecuredMaster();
     if (!isWanted()) return false;
     this.answer = prepared ?? {};
     if (this.#path === undefined) this.onPrepared(this.answer);

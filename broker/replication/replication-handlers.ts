@@ -26,11 +26,17 @@ const SHARED_OPTIONS = ['brokerName', 'mappedFileSizeCommitLog', 'timerPrecision
 interface Parts {
   readonly replication: Replication;
   readonly light: { prepareReplica(): Promise<void> };
+  readonly securedStore: { readonly isSecured: boolean };
   /** Whether a broker signed the request. With `accessLogOnly`, unsigned requests get here too. */
   readonly isFromBroker: (command: Command) => boolean;
 }
 
-export function copyHandlers({ isFromBroker, light, replication }: Parts): GroupHandlers {
+export function copyHandlers({
+  isFromBroker,
+  light,
+  replication,
+  securedStore,
+}: Parts): GroupHandlers {
   const { address, config, core, store } = replication;
   const ofMaster = {
     masterAddress: formatAddress(address),
@@ -58,6 +64,7 @@ export function copyHandlers({ isFromBroker, light, replication }: Parts): Group
       const { isSync, mayLackTail = false, startMs } = replication.elections;
       const log = {
         minOffset: store.minOffset,
+        isSecured: securedStore.isSecured || undefined,
         hasCompacted: store.compaction.isUsed || undefined,
         logGeneration: generationOf(replication.epochs.last?.epoch ?? 0) || undefined,
         ...describeSite(replication, header),

@@ -81,7 +81,7 @@ export class UserSharing {
     if (!this.#isOn) this.groups.isNew = false;
     else if (parts.hasEmptyLog && isEmpty) this.groups.isNew = true;
     // Fetch everything again, because the journal may have undone what this slave had fetched.
-    users.onJournalChange = () => this.#sources.clear();
+    users.journalListeners.push(() => this.#sources.clear());
   }
 
   /** The ids of the keys that encrypt passwords, in this group and in other groups. */

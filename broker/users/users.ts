@@ -42,7 +42,7 @@ const TENANT_MARK = '\0';
 export class Users {
   isUnsaved = false;
   /** Called when the journal has changed an entry. */
-  onJournalChange = (): void => undefined;
+  readonly journalListeners: (() => void)[] = [];
   /** Called when the last user that uses a key is changed or removed. The key may still be in use. */
   onKeyLeft = (_id: string): void => undefined;
   readonly tenants: Tenants = new Tenants((key) => {
@@ -52,6 +52,7 @@ export class Users {
     if (this.tenants.table.entries.has(key)) this.#changes.set(TENANT_MARK + key, ++this.#position);
   });
   readonly tables = {
+    access: new UsersTable<string>(String, () => void (this.isUnsaved = true)),
     tenants: this.tenants.table,
     users: new UsersTable<StoredUser>(
       (user) => storedUser.encode(user).toString(),
@@ -226,8 +227,9 @@ export class Users {
     return { ...page, position: this.#position, hasMore: false };
   }
 
-  load({ brokerGroups, deletedUsers, tenants, users }: UserTable): void {
+  load({ access, brokerGroups, deletedUsers, tenants, users }: UserTable): void {
     const { isUnsaved, tables } = this;
+    for (const [key, note] of access ?? []) tables.access.set(key, note);
     for (const [name, group] of brokerGroups ?? []) tables.brokerGroups.set(name, group);
     for (const [name, version] of deletedUsers ?? []) tables.deletedUsers.set(name, version);
     for (const [key, entry] of tenants ?? []) tables.tenants.set(key, entry);
@@ -248,8 +250,9 @@ export class Users {
   }
 
   toBody(): UserTable {
-    const { brokerGroups, deletedUsers, tenants } = this.tables;
+    const { access, brokerGroups, deletedUsers, tenants } = this.tables;
     return {
+      access: access.entries,
       brokerGroups: brokerGroups.entries,
       deletedUsers: deletedUsers.entries,
       tenants: tenants.entries,

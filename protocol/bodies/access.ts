@@ -125,6 +125,8 @@ export const userChanges = body({
 export type UserChanges = BodyOf<typeof userChanges>;
 
 const users = body({
+  /** See `broker/users/secured-store.ts`. */
+  access: maybe(tableOf(text)),
   brokerGroups: maybe(tableOf(knownGroup)),
   /** Only in Gantry's file: the version that the lines with later changes continue. */
   dataVersion: maybe(dataVersion),

@@ -95,6 +95,7 @@ export const tableChange = body({
   to: dataVersion,
   groups: entriesOf(groupSettings),
   modes: entriesOf(requestModeSetting),
+  access: entriesOf(text),
   tenants: entriesOf(tenantEntry),
   deletedUsers: entriesOf(whole),
   users: entriesOf(storedUser),
@@ -125,6 +126,8 @@ export const journalRecord = body({
   positions: entriesOf(positionEntry),
   /** The client that has locked a queue. */
   locks: entriesOf(text),
+  /** Whether the log belongs to a secured cluster. */
+  access: entriesOf(text),
   tenants: entriesOf(tenantEntry),
   /** The version at which each user was deleted. */
   deletedUsers: entriesOf(whole),

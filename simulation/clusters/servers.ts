@@ -28,19 +28,28 @@ export function brokerProgram(
   bucket?: MemoryBucket,
 ): Main {
   const config = brokerConfigOf(host, settings);
+  const given = writtenOf(config, settings);
   return async (runtime) => {
     makeDurableFolder(runtime.disk, STORE);
     const ports = bucket && {
       openBucket: (_settings: unknown, signal?: AbortSignal) =>
         Promise.resolve(bucket.openedBy(host.name, runtime.clock, signal)),
     };
-    onStarted(await startBroker(runtime, config, ports));
+    onStarted(await startBroker(runtime, config, { ...ports, given }));
   };
 }
 
 export function brokerConfigOf(host: Host, settings: readonly string[]) {
   const assignments = [`brokerName=${host.name}`, `storePathRootDir=${STORE}`, ...settings];
   return loadConfig(brokerSchema, { host: identityOf(host), assignments }).config;
+}
+
+/** All options but authentication count as written, so that a broker does not fit them to its store. */
+export function writtenOf(config: object, settings: readonly string[]): Set<string> {
+  const written = new Set(Object.keys(config));
+  const key = 'authenticationEnabled';
+  if (!settings.some((line) => line.startsWith(`${key}=`))) written.delete(key);
+  return written;
 }
 
 /** @public Lives ask each version through its module. */

@@ -194,3 +194,17 @@ test('passwords get the derived key only when no replica runs 0.3, which keeps a
   await upgrade(last);
   await expectAfterWait(3);
 });
+
+test('a store with users that 0.3 has secured is not served by omission', () =>
+  ClosedCluster.run({}, async (it) => {
+    await it.addUser('shop', 'Allow Pub Topic:orders');
+    const host = await it.addGroup('other');
+    host.kill();
+    host.replaceDisk();
+    const settings = [...present.SMALL_FILES, 'namesrvAddr=names:9876'];
+    host.start(third.version.brokerProgram(host, [...CLOSED, ...settings]));
+    await it.sleep(5000);
+    host.kill();
+    const start = present.brokerProgram(host, settings);
+    await expect(start(host.boot())).rejects.toThrow('secured cluster');
+  }));

@@ -11,7 +11,12 @@ import { loadConfig } from '../../config/mod.ts';
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, decodeRecords } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { type brokerProgram, controllerProgram, STORE } from '../../simulation/clusters/servers.ts';
+import {
+  type brokerProgram,
+  controllerProgram,
+  STORE,
+  writtenOf,
+} from '../../simulation/clusters/servers.ts';
 import { Cluster, LOG_FILE_BYTES, ONE_CONTROLLER } from '../../simulation/life/cluster.ts';
 import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
@@ -149,7 +154,7 @@ export class BackupWorld extends Cluster {
   }
 
   #program(...[host, settings, onStarted]: Parameters<typeof brokerProgram>) {
-    const { config, given } = loadConfig(brokerSchema, {
+    const { config } = loadConfig(brokerSchema, {
       host: { name: host.name, address: host.address, homeFolder: '/data', environment: {} },
       assignments: [`storePathRootDir=${STORE}`, ...settings],
     });
@@ -157,12 +162,9 @@ export class BackupWorld extends Cluster {
       const openBucket = (_settings: unknown, signal?: AbortSignal) =>
         Promise.resolve(this.bucket.openedBy(host.name, runtime.clock, signal));
       const threads = this.threadsOf?.(runtime, () => openBucket(undefined));
-      // All other options count as written, so that the broker does not fit them to its store.
-      const written = new Set(Object.keys(config));
-      if (!given.has('authenticationEnabled')) written.delete('authenticationEnabled');
       const options = {
         openBucket,
-        given: written,
+        given: writtenOf(config, settings),
         ...(threads && { openTierThreads: () => threads }),
       };
       const broker = await startBroker(runtime, config, options);

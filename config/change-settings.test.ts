@@ -72,6 +72,14 @@ describe('nothing changes, here or in the file,', () => {
       return Promise.resolve();
     }));
 
+  test('when they would destroy a line that was added in another encoding', () =>
+    simulated(1, ({ disk, log }) => {
+      const start = Buffer.from(`\ufeff${BEFORE}`, 'utf16le');
+      write(disk, Buffer.concat([start, Buffer.from('fileReservedTime=9\r\n')]));
+      expect(() => change({ disk, log }, fresh(), 'deleteWhen=05')).toThrow(':4: this is not');
+      return Promise.resolve();
+    }));
+
   test('when the disk does not take them', async () => {
     const simulation = new Simulation(1);
     const machine = simulation.host('broker');

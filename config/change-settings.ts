@@ -8,8 +8,10 @@ import { type Disk, DiskError, type Log, readBytes, replaceFile } from '../runti
 import { opensServerPorts } from './access-options.ts';
 import { ConfigError } from './config-error.ts';
 import { decodeFile, findMisreadLine, NOT_UTF8 } from './file-text.ts';
+import { findUndecoded } from './lost-lines.ts';
 import type { ConfigOf, Options } from './options.ts';
 import { editProperties, parseProperties } from './properties.ts';
+import { isKnown } from './read-setting.ts';
 import { logNotes } from './remarks.ts';
 import type { Schema } from './schema.ts';
 import { type Updated, updateConfig } from './update.ts';
@@ -67,7 +69,7 @@ export function changeSettings<T extends Options>(
   logNotes(place.log, notes);
   if (changed.length === 0) return updated;
   const kept = changed.map((key) => [key, changes.get(key) ?? ''] as const);
-  const unkept = saveToFile(place, new Map(kept));
+  const unkept = saveToFile(place, new Map(kept), (key) => isKnown(schema, key));
   Object.assign(config, next);
   place.log.info('Settings changed', { changed });
   if (unkept !== undefined) {
@@ -77,12 +79,17 @@ export function changeSettings<T extends Options>(
 }
 
 /** Saves the changes if there is a file. If writing is not permitted, returns the error's message. */
-function saveToFile({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, string>) {
+function saveToFile(
+  { disk, file }: SettingsPlace,
+  changes: ReadonlyMap<string, string>,
+  isKey: (name: string) => boolean,
+) {
   if (file === undefined) return undefined;
   try {
-    const before = decodeFile(readBytes(disk, file));
-    const line = findMisreadLine(before);
-    // The edit would destroy that comment.
+    const bytes = readBytes(disk, file);
+    const before = decodeFile(bytes);
+    const line = findMisreadLine(before) ?? findUndecoded(bytes, isKey)?.line;
+    // The edit would destroy that line.
     if (line !== undefined) {
       throw new DiskError('Other', `Cannot edit ${file}:${line}: ${NOT_UTF8}`);
     }

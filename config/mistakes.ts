@@ -72,6 +72,11 @@ export function readTolerantly(
   return { kind: 'no effect', remark: `${message} (it is ignored)` };
 }
 
+/** Whether an option of this name restricts access or keeps data. */
+export function isGuarded(key: string): boolean {
+  return GUARDED.some(([form]) => form.test(key));
+}
+
 function findRisk(schema: Keys, key: string, value: string): string | undefined {
   const meant = findMeantKey(schema, key) ?? '';
   const risk = riskOf(schema, meant);

@@ -68,11 +68,11 @@ describe('as java.util.Properties', () => {
   });
 });
 
-test('an entry has the line it begins on', () => {
+test('an entry has its first line, and the line after it', () => {
   const { entries } = parseProperties('# one\na=1,\\\n  2\n\nb=3\n');
   expect(entries).toEqual([
-    { key: 'a', value: '1,2', line: 2 },
-    { key: 'b', value: '3', line: 5 },
+    { key: 'a', value: '1,2', line: 2, next: 4 },
+    { key: 'b', value: '3', line: 5, next: 6 },
   ]);
 });
 
@@ -98,6 +98,13 @@ describe('editProperties()', () => {
       ['d', '5'],
     ]);
     expect(editProperties(text, changes)).toBe('# Kept\nb = 1\n\na=x y\n! kept\nc=4\nd=5\n');
+  });
+
+  test('a backslash at the end of the file does not swallow a new key', () => {
+    expect(pairs(editProperties('a=D:\\\n', new Map([['b', '1']])))).toEqual([
+      ['a', 'D:'],
+      ['b', '1'],
+    ]);
   });
 
   test('leaves a key that stood twice once, where it counted', () => {

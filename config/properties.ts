@@ -9,6 +9,8 @@ export interface Entry {
   readonly value: string;
   /** The number of the entry's first line, counted from 1. */
   readonly line: number;
+  /** The number of the first line after the entry. */
+  readonly next: number;
 }
 
 export interface Parsed {
@@ -29,13 +31,13 @@ const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f
 export function parseProperties(text: string): Parsed {
   const entries: Entry[] = [];
   const malformed: { line: number; message: string }[] = [];
-  for (const { text: joined, line } of logicalLines(text)) {
+  for (const { text: joined, line, next } of logicalLines(text)) {
     const { key, value } = splitEntry(joined);
     for (const [escape] of `${key} ${value}`.matchAll(ESCAPE)) {
       if (escape !== '\\u') continue;
       malformed.push({ line, message: `${escape} is not followed by four hexadecimal digits` });
     }
-    entries.push({ key: unescape(key), value: unescape(value), line });
+    entries.push({ key: unescape(key), value: unescape(value), line, next });
   }
   return { entries, malformed };
 }
@@ -76,6 +78,8 @@ export function editProperties(text: string, changes: ReadonlyMap<string, string
   }
   kept.push(physical.slice(copied));
   const added = [...changes].filter(([key]) => !places.has(key));
+  // A backslash at the end of the file would swallow the first new line.
+  if (added.length > 0 && physical.at(-1)?.endsWith('\\') === true) kept.push('');
   return (
     kept
       .flat()

@@ -4,6 +4,7 @@
  */
 import type { Problem } from './config-error.ts';
 import { decodeFile, isMisread, NOT_UTF8 } from './file-text.ts';
+import { findSwallowed, findUndecoded } from './lost-lines.ts';
 import { type Entry, parseProperties } from './properties.ts';
 import type { Note } from './remarks.ts';
 
@@ -41,6 +42,8 @@ export function readSettingsFile(
   const settings = entries.filter((entry) => !comments.has(entry));
   // One problem is enough, because one remedy mends the whole file.
   const misread = settings.filter(({ key, value }) => isMisread(key + value)).slice(0, 1);
+  const undecoded = typeof text === 'string' ? undefined : findUndecoded(text, isKey);
+  const lost = [...(undecoded ? [undecoded] : []), ...findSwallowed(entries, lines, isKey)];
   return {
     settings: settings
       .filter(({ key, value }) => !isMisread(key + value))
@@ -51,7 +54,7 @@ export function readSettingsFile(
         mayBeNote: !ASSIGNMENT.test(lines[line - 1] ?? ''),
       })),
     problems: [
-      ...malformed.map(({ line, message }) => ({ place: place(line), message })),
+      ...[...malformed, ...lost].map(({ line, message }) => ({ place: place(line), message })),
       ...misread.map(({ line }) => ({ place: place(line), message: NOT_UTF8 })),
     ],
     notes: notesOn([...comments].map(({ line }) => place(line))),

@@ -78,6 +78,13 @@ export const problemTexts = {
     summary: 'The broker of {brokerName} at {address} refuses stored passwords: {error}',
     advice: 'Their users cannot sign in there. Give it the key file of the other brokers.',
   },
+  keyOverwritten: {
+    severity: 'critical',
+    summary:
+      'The broker of {brokerName} at {address} will refuse stored passwords after a restart: {error}',
+    advice:
+      'Put the former password back, or add it as otherPassword. Do not restart brokers meanwhile.',
+  },
   messagesRemoved: {
     severity: 'critical',
     summary:

@@ -167,7 +167,7 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ master: { refusesStrangers: false }, replica: { refusesStrangers: true } }, 'partlyOpen'],
   [{ master: { refusesStrangers: false }, replica: { refusesStrangers: false } }],
   [{ master: { refusesStrangers: true } }],
-  ...(['keyMissing', 'keyFileMissing', 'keyLost'] as const).map(
+  ...(['keyMissing', 'keyOverwritten', 'keyFileMissing', 'keyLost'] as const).map(
     (kind) => [{ replica: { keyProblem: { kind, reason: 'why' } } }, kind] as const,
   ),
   [{ master: tiered({ dueTimestamp: NOW - HOUR_MS / 4 }), replica: tiered({ dueTimestamp: 1 }) }],

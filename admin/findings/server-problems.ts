@@ -17,7 +17,7 @@ const DISK_LEVELS = [
 ] as const;
 /** These removals belong to no consumer group, so no finding about a group shows them. */
 const CAUSES_OF_PRODUCERS: readonly string[] = ['givenUp', 'lostTail'] satisfies RemovalCause[];
-const KEY_PROBLEMS = ['keyMissing', 'keyFileMissing', 'keyLost'] as const;
+const KEY_PROBLEMS = ['keyMissing', 'keyOverwritten', 'keyFileMissing', 'keyLost'] as const;
 const OPEN_TRANSACTION_MS_MAX = 30 * 60_000;
 const ELECTIONS = { periodMs: 30 * 60_000, afterLosses: 3, ofAnyKind: 10 };
 

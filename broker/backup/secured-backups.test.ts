@@ -107,13 +107,53 @@ test('a former password of the servers opens older backups, and is not needed af
   expect(filesWith(PASSWORD, host)).toEqual([]);
 });
 
-test('a running broker keeps the passwords if the file of the servers is replaced in one step', async () => {
-  const { world, host, admitsShop } = await start(undefined);
-  world.simulation.mounted.set(`${FOLDER}/password`, () => 'new');
-  await world.simulation.run(10_000);
-  host.kill();
-  await world.startAlone(SECURED, host);
+async function overwritePassword() {
+  const started = await start(undefined);
+  const { world, host } = started;
+  const write = (password: string, otherPassword = '') => {
+    world.simulation.mounted.set(`${FOLDER}/password`, () => password);
+    world.simulation.mounted.set(`${FOLDER}/otherPassword`, () => otherPassword);
+    return world.simulation.run(10_000);
+  };
+  const admitsAfterRestart = async () => {
+    host.kill();
+    return started.admitsShop(await world.startAlone(SECURED, host));
+  };
+  await write('new');
+  return { ...started, write, admitsAfterRestart };
+}
+
+test('the kept password of the servers opens the passwords after an accident', async () => {
+  const { world, host, admitsShop, write, admitsAfterRestart } = await overwritePassword();
   expect(await admitsShop(host)).toBe(true);
+  expect((await world.infoOf(host)).get('encryptionProblem')).toBe('keyOverwritten');
+  host.kill();
+  await write(SERVERS.secretKey);
+  expect(await admitsAfterRestart()).toBe(true);
+});
+
+test.each(['running', 'restarted'])(
+  'the former password as the other one completes a change in one step at a %s broker',
+  async (state) => {
+    const { world, host, write, admitsAfterRestart } = await overwritePassword();
+    if (state === 'restarted') expect(await admitsAfterRestart()).toBe(false);
+    await write('new', SERVERS.secretKey);
+    await write('new');
+    expect((await world.infoOf(host)).has('encryptionProblem')).toBe(false);
+    expect(await admitsAfterRestart()).toBe(true);
+  },
+);
+
+test('a password that is set during the accident follows the servers back', async () => {
+  const { world, host, write, admitsAfterRestart } = await overwritePassword();
+  const client = new RemotingClient(signing(world.newHost().boot(), SHOP));
+  const body = Buffer.from('{"otherPassword":"of-the-accident"}');
+  const { code } = brokerRequests.AUTH_UPDATE_USER;
+  const answer = client.call(`${host.name}:10911`, { code, fields: { username: 'shop' }, body });
+  expect((await world.simulation.settle(answer)).code).toBe(responseCodes.SUCCESS);
+  await write(SERVERS.secretKey);
+  expect(await admitsAfterRestart()).toBe(true);
+  expect((await world.infoOf(host)).has('encryptionProblem')).toBe(false);
 });
 
 test('plain passwords stay for ten minutes, in which an upgrade can go on or be undone', async () => {

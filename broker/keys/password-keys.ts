@@ -26,8 +26,8 @@ export class PasswordKeys {
   readonly #findPasswords: () => readonly string[];
   #file: KeyFile | undefined;
   #passwords: readonly string[] = [];
-  /** The passwords that were replaced while the broker ran, the newest first. */
-  #former: readonly string[] = [];
+  /** The last passwords since the start, in the order in which they first appeared. */
+  #seen: readonly string[] = [];
 
   /** `findPasswords` returns those of the servers' user, the current one first. */
   constructor(disk: Disk, serverUserPath: string, findPasswords: () => readonly string[]) {
@@ -48,8 +48,18 @@ export class PasswordKeys {
   }
 
   find(id: string): Key | undefined {
-    const derived = [...this.#passwords, ...this.#former].values().map(deriveKey);
+    const derived = [...this.#passwords, ...this.#seen].values().map(deriveKey);
     return this.#file?.find(id) ?? derived.find((key) => key.id === id);
+  }
+
+  /**
+   * Whether the key is from a password that was replaced in one step. That may be an accident, so what
+   * it encrypts must stay readable with the kept copy. A return to an earlier password is no accident.
+   */
+  isOverwritten(id: string): boolean {
+    if (this.#file !== undefined) return false;
+    const earlier = this.#seen.slice(0, this.#seen.indexOf(this.#passwords[0] ?? ''));
+    return earlier.some((one) => !this.#passwords.includes(one) && deriveKey(one).id === id);
   }
 
   /** Returns whether the keys have changed. On a `StoreError`, the old keys stay. */
@@ -57,7 +67,7 @@ export class PasswordKeys {
     const hasNewFile = this.#reloadFile();
     const [before, passwords] = [this.#passwords, this.#findPasswords()];
     if (JSON.stringify(passwords) === JSON.stringify(before)) return hasNewFile;
-    this.#former = [...new Set([...before, ...this.#former])].slice(0, DERIVED_MAX / 2);
+    this.#seen = [...new Set([...this.#seen, ...passwords])].slice(-DERIVED_MAX / 2);
     this.#passwords = passwords;
     return true;
   }

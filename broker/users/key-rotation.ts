@@ -37,19 +37,26 @@ interface RotationParts extends WaitParts {
 
 /**
  * `keyMissing`: passwords are refused until this broker gets a key. `keyFileMissing`: only new
- * passwords are refused. `keyLost`: passwords must be set again. Only `keyMissing` delays readiness,
- * because the other problems can affect all brokers at once, and no restart fixes them.
+ * passwords are refused. `keyLost`: passwords must be set again. `keyOverwritten`: passwords work
+ * only until a restart. Only `keyMissing` delays readiness, because the other problems can affect all
+ * brokers at once, and no restart fixes them.
  */
 interface KeyProblem {
-  readonly kind: 'keyMissing' | 'keyFileMissing' | 'keyLost';
+  readonly kind: 'keyMissing' | 'keyFileMissing' | 'keyLost' | 'keyOverwritten';
   readonly reason: string;
 }
+
+const OVERWRITTEN: KeyProblem = {
+  kind: 'keyOverwritten',
+  reason: "the servers' password was replaced in one step, and they need the former one",
+};
 
 /** How the passwords of one version of the table relate to the keys for passwords only. */
 interface Survey {
   readonly version: number;
   readonly isWaitOver: boolean;
   readonly hasOutdated: boolean;
+  readonly needsOverwrittenKey: boolean;
   /** One id for each user whose key the broker lacks. */
   readonly lostIds: readonly string[];
 }
@@ -187,6 +194,12 @@ export class KeyRotation {
     }
     this.#parts.users.onKeysChanged();
     this.#survey = undefined;
+    if (this.#surveyUsers().needsOverwrittenKey) {
+      this.#parts.runtime.log.error('Stored passwords work only until a restart', {
+        reason: OVERWRITTEN.reason,
+        remedy: 'put it back as password, or add it as otherPassword',
+      });
+    }
     return true;
   }
 
@@ -206,6 +219,7 @@ export class KeyRotation {
       version,
       isWaitOver,
       hasOutdated: outdated.length > lostIds.length,
+      needsOverwrittenKey: stored.values().some((user) => passwords.needsOverwrittenKey(user)),
       lostIds,
     });
   }
@@ -242,8 +256,8 @@ export class KeyRotation {
       const count = users.countUsersOf(lostId);
       return { kind: 'keyLost', reason: `${lostId} is needed by ${count} of its users` };
     }
-    const { lostIds } = this.#surveyUsers();
-    if (lostIds.length === 0) return undefined;
+    const { lostIds, needsOverwrittenKey } = this.#surveyUsers();
+    if (lostIds.length === 0) return needsOverwrittenKey ? OVERWRITTEN : undefined;
     return {
       kind: 'keyLost',
       reason: `${lostIds.length} of its users need a key, ${OWN_KEY_REMEDY}`,

@@ -83,14 +83,19 @@ export class StoredPasswords {
     if (this.isCurrent(stored)) return stored;
     return converted(this.decrypt(name, stored), (field, plain) => {
       const text = stored[field] ?? '';
-      const stays = plain === this.#unreadable || formOf(text) === this.#currentForm;
+      const stays = plain === this.#unreadable || this.#isSettled(text);
       return stays ? text : this.#encryptText(name, field, plain);
     });
   }
 
-  /** Whether the passwords are stored as new ones would be. */
+  /** Whether the passwords are stored as new ones would be, or must keep an overwritten key. */
   isCurrent(stored: StoredUser): boolean {
-    return textsOf(stored).every((text) => formOf(text) === this.#currentForm);
+    return textsOf(stored).every((text) => this.#isSettled(text));
+  }
+
+  /** Whether a password needs a former password of the servers, which a restart would forget. */
+  needsOverwrittenKey(stored: StoredUser): boolean {
+    return textsOf(stored).some((text) => this.#hasOverwrittenKey(text));
   }
 
   /** The id of a key for passwords only that this user needs, and that the broker lacks. */
@@ -133,6 +138,14 @@ export class StoredPasswords {
     }
     const remedy = hasOwnKey(withoutKey) ? OWN_KEY_REMEDY : this.keys.remedy;
     return `it is encrypted with the key ${idOf(withoutKey)}, ${remedy}`;
+  }
+
+  #isSettled(text: string): boolean {
+    return formOf(text) === this.#currentForm || this.#hasOverwrittenKey(text);
+  }
+
+  #hasOverwrittenKey(text: string): boolean {
+    return !this.keys.current && hasOwnKey(text) && this.ownKeys.isOverwritten(idOf(text));
   }
 
   get #currentForm(): string {

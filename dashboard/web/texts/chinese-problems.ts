@@ -52,6 +52,10 @@ export const CHINESE_PROBLEMS = {
     '{brokerName} 的节点 {address} 拒绝已保存的密码：{error}',
     '这些用户无法在该节点登录。请为它配置与其他 Broker 相同的密钥文件。',
   ],
+  keyOverwritten: [
+    '{brokerName} 的节点 {address} 重启后将拒绝已保存的密码：{error}',
+    '请恢复原来的密码，或将它添加为 otherPassword。在此之前请勿重启 Broker。',
+  ],
   messagesRemoved: [
     '消费者组 {group} 有 {removed} 条消息未消费就被删除，最近一次在 {removedAgoMs}前。',
     '请从源头补发。查看主题和原因：gantry admin group describe {group}',

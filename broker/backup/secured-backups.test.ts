@@ -165,6 +165,7 @@ test('plain passwords stay for ten minutes, in which an upgrade can go on or be 
   expect(filesWith('~~~encrypted:', host)).toEqual([]);
   await world.simulation.run(20_000);
   expect(filesWith('~~~encrypted:', host)).not.toEqual([]);
+  expect(filesWith(PASSWORD, host).filter((path) => path.includes('config/'))).toEqual([]);
   expect(await admitsShop(host)).toBe(true);
 });
 

@@ -138,7 +138,7 @@ export class KeyRotation {
     return {
       ...(tiering.keyIds && { tier: ofTable(tiering.keyIds) }),
       backups: backups === undefined ? [] : (backups.keyIds ?? this.#keys.ids).toSorted(),
-      passwords: ofTable([...users.keyIds, ...users.savedKeyIds.flat()]),
+      passwords: ofTable([...users.keyIds, ...users.savedKeyIds]),
     };
   }
 

@@ -2,7 +2,7 @@
  * Converts users between plain text and their form in the journal and in `gantry-users.json`. This is a
  * storage format (ADR 61). An encrypted password is `~~~encrypted:KEY:BASE64`, and its user's status
  * has a `!` in front. A `~` follows if the key is for passwords only. Such a password counts as plain
- * text for `keyIdsOf`, because it needs no key of `encryptionKeyPath`.
+ * text for `keyIdOfForm`, because it needs no key of `encryptionKeyPath`.
  *
  * This format keeps an older broker from accepting the encrypted text as the password. That broker
  * admits only users with the status `enable`, and changes no user whose password exceeds 256
@@ -188,9 +188,14 @@ export function passwordVersionsOf({ versions }: StoredUser): Map<string, number
   return new Map(FIELDS.map((field) => [field, versions?.get(field) ?? 0]));
 }
 
-/** The keys of `encryptionKeyPath` that the passwords need. */
-export function keyIdsOf(stored: StoredUser): string[] {
-  return textsOf(stored).map((text) => (hasOwnKey(text) ? NO_KEY : idOf(text)));
+/** One text for each password. It is equal for passwords that have the same key, from the same file. */
+export function formsOf(stored: StoredUser): string[] {
+  return textsOf(stored).map(formOf);
+}
+
+/** The key of `encryptionKeyPath` that passwords of this form need. */
+export function keyIdOfForm(form: string): string {
+  return form.endsWith(PASSWORD_KEY_MARK) ? NO_KEY : form;
 }
 
 /** Checks the status and the passwords, because an older broker may have replaced only some of them. */
@@ -206,7 +211,6 @@ function textsOf(stored: StoredUser): string[] {
   return FIELDS.flatMap((field) => stored[field] ?? []);
 }
 
-/** Equal for texts that have the same key, from the same file. */
 function formOf(text: string): string {
   return hasOwnKey(text) ? idOf(text) + PASSWORD_KEY_MARK : idOf(text);
 }

@@ -29,9 +29,10 @@ import {
   roleCredentials,
 } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { NO_KEY } from '../keys/key.ts';
 import { UsersTable } from '../metadata/users-table.ts';
 import { Tenants } from '../tenants/tenants.ts';
-import { keyIdsOf, type StoredPasswords } from './stored-passwords.ts';
+import { formsOf, keyIdOfForm, type StoredPasswords } from './stored-passwords.ts';
 import { isDeleted } from './versions.ts';
 
 /** An answer to another group ends after this many bytes. */
@@ -65,9 +66,9 @@ export class Users {
     ),
   };
   readonly passwords: StoredPasswords;
-  /** The ids of the keys that the saved file uses, and that its fallback copy uses. */
-  savedKeyIds: readonly (readonly string[])[] = [];
-  readonly #namesByKey = new Map<string, Set<string>>();
+  /** The forms of the passwords in the saved file, and in its fallback copy. */
+  #savedForms: readonly (readonly string[])[] = [];
+  readonly #namesByForm = new Map<string, Set<string>>();
   readonly #configured: ConfiguredUsers;
   readonly #stored = this.tables.users.entries;
   /** The position of the last change of each name, in ascending order. */
@@ -83,18 +84,23 @@ export class Users {
   }
 
   get keyIds(): readonly string[] {
-    return [...this.#namesByKey.keys()].sort();
+    return [...new Set(this.#namesByForm.keys().map(keyIdOfForm))].sort();
+  }
+
+  /** The ids of the keys that the saved file and its fallback copy use. */
+  get savedKeyIds(): readonly string[] {
+    return this.#savedForms.flat().map(keyIdOfForm);
   }
 
   /** Whether the files may use a key that no user needs. After a start, the fallback copy is unknown. */
   get mayHaveOldKeys(): boolean {
-    const [, ofFallback] = this.savedKeyIds;
-    if (ofFallback === undefined && this.passwords.keys.path !== '') return true;
-    return this.savedKeyIds.flat().some((id) => !this.#namesByKey.has(id));
+    const [, ofFallback] = this.#savedForms;
+    if (ofFallback === undefined && this.#usesKeys) return true;
+    return this.#savedForms.flat().some((form) => !this.#namesByForm.has(form));
   }
 
   countUsersOf(keyId: string): number {
-    return this.#namesByKey.get(keyId)?.size ?? 0;
+    return this.#namesByForm.get(keyId)?.size ?? 0;
   }
 
   /** The users, with passwords and status in their on-disk form. */
@@ -234,18 +240,18 @@ export class Users {
     for (const [name, version] of deletedUsers ?? []) tables.deletedUsers.set(name, version);
     for (const [key, entry] of tenants ?? []) tables.tenants.set(key, entry);
     for (const [name, user] of users) tables.users.set(name, user);
-    this.savedKeyIds = [this.keyIds];
-    // Save again if there is a key file, because the fallback copy may have plain text or an older key.
-    this.isUnsaved = isUnsaved || this.passwords.keys.path !== '';
+    this.#savedForms = [[...this.#namesByForm.keys()]];
+    // Save again if there are keys, because the fallback copy may have plain text or an older key.
+    this.isUnsaved = isUnsaved || this.#usesKeys;
   }
 
   /** A save makes the old file the fallback copy. If that copy uses an old key, save once more. */
   saving(): () => void {
-    const { keyIds } = this;
+    const forms = [...this.#namesByForm.keys()];
     return () => {
-      const [former = []] = this.savedKeyIds;
-      this.savedKeyIds = [keyIds, former];
-      this.isUnsaved ||= former.some((id) => !keyIds.includes(id));
+      const [former = []] = this.#savedForms;
+      this.#savedForms = [forms, former];
+      this.isUnsaved ||= former.some((form) => !forms.includes(form));
     };
   }
 
@@ -258,6 +264,10 @@ export class Users {
       tenants: tenants.entries,
       users: this.#stored,
     };
+  }
+
+  get #usesKeys(): boolean {
+    return this.passwords.keys.path !== '' || this.#namesByForm.keys().some((it) => it !== NO_KEY);
   }
 
   /** A replay of the journal can bring back a user whose deletion was fetched from another group. */
@@ -280,14 +290,14 @@ export class Users {
   }
 
   #noteKeys(name: string): void {
-    const [byKey, stored] = [this.#namesByKey, this.#stored.get(name)];
-    for (const [id, names] of byKey) {
+    const [byForm, stored] = [this.#namesByForm, this.#stored.get(name)];
+    for (const [form, names] of byForm) {
       if (!names.delete(name) || names.size > 0) continue;
-      byKey.delete(id);
-      this.onKeyLeft(id);
+      byForm.delete(form);
+      this.onKeyLeft(keyIdOfForm(form));
     }
-    for (const id of stored ? keyIdsOf(stored) : []) {
-      byKey.set(id, (byKey.get(id) ?? new Set<string>()).add(name));
+    for (const form of stored ? formsOf(stored) : []) {
+      byForm.set(form, (byForm.get(form) ?? new Set<string>()).add(name));
     }
   }
 

@@ -57,6 +57,8 @@ import { brokerAccess } from './users/broker-access.ts';
 export interface BrokerOptions {
   /** The broker's properties file. Settings that are changed by request are written to it. */
   readonly configFile?: string | undefined;
+  /** The keys of arguments and variables that override the file. */
+  readonly overridden?: ReadonlySet<string> | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
   readonly labels?: Readonly<Record<string, string>>;

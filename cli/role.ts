@@ -46,7 +46,11 @@ export interface RoleDefinition<T extends Options> {
   readonly start: (
     runtime: Runtime,
     config: ConfigOf<T>,
-    options: { readonly configFile?: string | undefined; readonly given: ReadonlySet<string> },
+    options: {
+      readonly configFile?: string | undefined;
+      readonly given: ReadonlySet<string>;
+      readonly overridden?: ReadonlySet<string> | undefined;
+    },
   ) => Promise<RunningRole>;
   /** The role listens only on its management port, and serves that port itself. */
   readonly managesItself?: boolean;
@@ -73,7 +77,7 @@ export async function runRole<T extends Options>(
   { schema, start, managesItself = false, isStateless = false }: RoleDefinition<T>,
   options: RoleArguments,
 ): Promise<void> {
-  const { config, given, notes } = configuration(schema, options);
+  const { config, given, notes, overridden } = configuration(schema, options);
   const runtime = serverRuntime();
   const log = runtime.log.with({ role: schema.role });
   endOnBugs(runtime, isStateless);
@@ -82,7 +86,7 @@ export async function runRole<T extends Options>(
 
   const common = config as unknown as RoleConfig;
   const tls = managesItself ? undefined : ManagementTls.of(runtime, common);
-  const role = await start(runtime, config, { configFile: options.file, given });
+  const role = await start(runtime, config, { configFile: options.file, given, overridden });
   const moveManagement = (error: unknown) => {
     const mayMove = options.mayMoveManagement === true && !given.has('managementPort');
     if (!mayMove || exitNameOf(error) !== 'PortInUse') throw error;

@@ -1,6 +1,9 @@
+import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { type Disk, DiskError, type Runtime, readBytes, readText } from '../runtime/mod.ts';
+import { nodeRuntime } from '../runtime/node/mod.ts';
 import { Simulation, simulated } from '../simulation/mod.ts';
+import { Scratch } from '../test/processes/scratch.ts';
 import { changeSettings } from './change-settings.ts';
 import { loadConfig } from './load.ts';
 import { integer, text } from './options.ts';
@@ -115,4 +118,33 @@ test('a file that may not be written does not keep a change from holding until a
     expect(config.fileReservedTime).toBe(48);
     return Promise.resolve();
   });
+});
+
+test.each([
+  ['an argument', { assignments: ['deleteWhen=05'], host }],
+  ['a variable', { host: { ...host, environment: { GANTRY_BROKER_DELETE_WHEN: '05' } } }],
+])('a change of an option from %s says that a restart undoes it', (_, sources) =>
+  simulated(1, ({ disk, log }) => {
+    write(disk);
+    const { config, overridden } = loadConfig(schema, sources);
+    const place = { disk, log, file: FILE, overridden, blackList: [] };
+    expect(changeSettings(schema, config, 'fileReservedTime=48', place)).not.toHaveProperty(
+      'unkept',
+    );
+    expect(changeSettings(schema, config, 'deleteWhen=06', place)).toMatchObject({
+      unkept: expect.stringContaining('sets deleteWhen') as string,
+    });
+    return Promise.resolve();
+  }),
+);
+
+test('a change goes into the file behind a symbolic link', () => {
+  using folder = new Scratch();
+  const [target, file] = [`${folder.path}/broker.conf`, `${folder.path}/link.conf`];
+  writeFileSync(target, 'deleteWhen=04\n');
+  symlinkSync(target, file);
+  const place = { disk: nodeRuntime().disk, log: new Simulation(1).host('a').boot().log, file };
+  changeSettings(schema, fresh(), 'deleteWhen=05', { ...place, blackList: [] });
+  expect(lstatSync(file).isSymbolicLink()).toBe(true);
+  expect(readFileSync(target, 'utf8')).toBe('deleteWhen=05\n');
 });

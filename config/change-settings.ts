@@ -2,7 +2,7 @@
  * Changes settings on request while the process runs. Either all changes are made or none. They are
  * first written to the process's settings file, so that a restart does not undo a confirmed change. If
  * that file is read-only, for example because Kubernetes mounts it, the changes apply only until the
- * next restart. The outcome reports this case.
+ * next restart. So do changes of options that an argument or variable sets. The outcome reports both.
  */
 import { type Disk, DiskError, type Log, readBytes, replaceFile } from '../runtime/mod.ts';
 import { opensServerPorts } from './access-options.ts';
@@ -21,6 +21,8 @@ export interface SettingsPlace {
   readonly disk: Disk;
   readonly log: Log;
   readonly file: string | undefined;
+  /** The keys that arguments or variables set. At a restart these override the file. */
+  readonly overridden?: ReadonlySet<string> | undefined;
   readonly blackList: Iterable<string>;
   /** Whether the operator or another server asks for the change. */
   readonly isFromServer?: boolean;
@@ -69,7 +71,8 @@ export function changeSettings<T extends Options>(
   logNotes(place.log, notes);
   if (changed.length === 0) return updated;
   const kept = changed.map((key) => [key, changes.get(key) ?? ''] as const);
-  const unkept = saveToFile(place, new Map(kept), (key) => isKnown(schema, key));
+  const unkept =
+    saveToFile(place, new Map(kept), (key) => isKnown(schema, key)) ?? findOverride(place, changed);
   Object.assign(config, next);
   place.log.info('Settings changed', { changed });
   if (unkept !== undefined) {
@@ -93,10 +96,17 @@ function saveToFile(
     if (line !== undefined) {
       throw new DiskError('Other', `Cannot edit ${file}:${line}: ${NOT_UTF8}`);
     }
-    replaceFile(disk, file, editProperties(before, changes));
+    const target = disk.exists(file) ? disk.followLinks?.(file) : undefined;
+    replaceFile(disk, target ?? file, editProperties(before, changes));
     return undefined;
   } catch (error) {
     if (!(error instanceof DiskError) || error.code !== 'NotPermitted') throw error;
     return error.message;
   }
+}
+
+function findOverride({ overridden }: SettingsPlace, changed: readonly string[]) {
+  const keys = changed.filter((key) => overridden?.has(key));
+  if (keys.length === 0) return undefined;
+  return `An argument or variable sets ${keys.join(', ')}, and overrides the file: change it there too`;
 }

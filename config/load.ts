@@ -44,6 +44,8 @@ export interface Loaded<T extends Options> {
   readonly config: ConfigOf<T>;
   /** The keys that the user set; all others have their defaults. */
   readonly given: ReadonlySet<string>;
+  /** The keys of arguments and variables that override the file. */
+  readonly overridden: ReadonlySet<string>;
   readonly notes: readonly Note[];
   /** The notes that explain why settings do not take effect as written. */
   readonly remarks: readonly string[];
@@ -60,10 +62,13 @@ const LIKE_FILE = /[/\\]|\.[a-z]/i;
 export function loadConfig<T extends Options>(schema: Schema<T>, sources: Sources): Loaded<T> {
   const reading = sources.file && readFile(schema, sources.file);
   const problems: Problem[] = [...(reading?.problems ?? [])];
-  const given: Given[] = [
-    ...(reading?.settings ?? []).map((one) => ({ ...one, isForRocketmq: schema.isRoleOfRocketmq })),
+  const overrides = [
     ...fromEnvironment(schema, sources, problems),
     ...fromAssignments(schema, sources, problems),
+  ];
+  const given: Given[] = [
+    ...(reading?.settings ?? []).map((one) => ({ ...one, isForRocketmq: schema.isRoleOfRocketmq })),
+    ...overrides,
   ]
     .filter(({ key }) => sources.isSkipped?.(key) !== true)
     .map((one) => ({ ...one, raw: one.raw.trim() }));
@@ -82,6 +87,7 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
   return {
     config: requireConsistent(schema, withDefaults(schema, values, sources.host)),
     given: named,
+    overridden: new Set(overrides.map(({ key }) => key)),
     remarks: remarks.reasons,
     notes: [
       ...(reading?.notes ?? []),

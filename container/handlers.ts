@@ -15,12 +15,13 @@ export interface HandlerParts {
   readonly log: Log;
   readonly config: ContainerConfig;
   readonly configFile: string | undefined;
+  readonly overridden?: ReadonlySet<string> | undefined;
   readonly members: Members;
   readonly onConfigChanged: (names: readonly string[]) => void;
 }
 
 export function containerHandlers(parts: HandlerParts): Handlers<typeof containerRequests> {
-  const { config, configFile: file, disk, log, members } = parts;
+  const { config, configFile: file, disk, log, members, overridden } = parts;
   return {
     ADD_BROKER: async ({ header: { configPath = '' } }) => {
       requireNoWayAround(parts);
@@ -44,7 +45,7 @@ export function containerHandlers(parts: HandlerParts): Handlers<typeof containe
     UPDATE_BROKER_CONFIG: ({ body }) => {
       requireNoWayAround(parts);
       const blackList = [...PROTECTED, ...config.configBlackList.split(';')];
-      const place = { disk, log, file, blackList };
+      const place = { disk, log, file, overridden, blackList };
       const outcome = changeSettings(containerSchema, config, body.toString(), place);
       if ('refused' in outcome) throw new Failure(outcome.refused, outcome.message);
       parts.onConfigChanged(outcome.changed);

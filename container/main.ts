@@ -25,6 +25,8 @@ import { type ContainerMeter, containerMeter } from './metrics.ts';
 export interface ContainerOptions {
   /** The properties file of the container. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
+  /** The keys of arguments and variables that override the file. */
+  readonly overridden?: ReadonlySet<string> | undefined;
   /** Names of the options that were set explicitly. Brokers inherit these and `OWN_DEFAULTS`. */
   readonly given: ReadonlySet<string>;
   readonly openBroker: OpenBroker;
@@ -44,7 +46,7 @@ export interface Container extends AsyncDisposable {
 export async function startContainer(
   machine: Runtime,
   config: ContainerConfig,
-  { configFile, given, openBroker }: ContainerOptions,
+  { configFile, given, openBroker, overridden }: ContainerOptions,
 ): Promise<Container> {
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
   const { clock, disk, log } = runtime;
@@ -66,7 +68,7 @@ export async function startContainer(
     for (const name of names) stated.add(name);
     for (const member of members.all) member.inherit(inheritedOf(config, names));
   };
-  const parts = { disk, log, config, configFile, members, onConfigChanged };
+  const parts = { disk, log, config, configFile, overridden, members, onConfigChanged };
   const server = await listen(runtime, parts, meter);
   await members.add(brokerFilesOf(config)).catch(async (error: unknown) => {
     await server.close();

@@ -22,7 +22,11 @@ type Name = keyof Table;
 type Served = { [N in Name]: (request: Request<Table, N>, parts: Parts) => Answer<N> };
 type Answer<N extends Name> = ReturnType<Handlers<Table>[N]>;
 
-export type Parts = ControllerParts & { elections: Elections; configFile: string | undefined };
+export type Parts = ControllerParts & {
+  elections: Elections;
+  configFile: string | undefined;
+  readonly overridden?: ReadonlySet<string> | undefined;
+};
 
 /** Requests can never change these options, whatever `configBlackList` says. */
 const PROTECTED = ['configBlackList', 'configStorePath', 'rocketmqHome'];
@@ -225,9 +229,16 @@ const ofOthers: Omit<Served, keyof typeof ofBrokers> = {
     },
   }),
 
-  UPDATE_CONTROLLER_CONFIG({ body, command }, { config, configFile: file, disk, log }) {
+  UPDATE_CONTROLLER_CONFIG({ body, command }, { config, configFile: file, disk, log, overridden }) {
     const blackList = [...PROTECTED, ...config.configBlackList.split(';')];
-    const place = { disk, log, file, blackList, isFromServer: isChangeOfServer(command) };
+    const place = {
+      disk,
+      log,
+      file,
+      overridden,
+      blackList,
+      isFromServer: isChangeOfServer(command),
+    };
     const outcome = changeSettings(controllerSchema, config, body.toString(), place);
     if ('refused' in outcome) throw new Failure(outcome.refused, outcome.message);
     return {};

@@ -34,6 +34,8 @@ const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 interface ControllerOptions {
   /** The properties file of the controller. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
+  /** The keys of arguments and variables that override the file. */
+  readonly overridden?: ReadonlySet<string> | undefined;
   /** Names of the options that were set explicitly. If absent, all options count as set. */
   readonly given?: ReadonlySet<string>;
   readonly registry?: MetricsRegistry;
@@ -45,7 +47,7 @@ export type Controller = Readonly<Awaited<ReturnType<typeof startController>>>;
 export async function startController(
   machine: Runtime,
   config: ControllerConfig,
-  { configFile, given, registry = new MetricsRegistry() }: ControllerOptions = {},
+  { configFile, given, overridden, registry = new MetricsRegistry() }: ControllerOptions = {},
 ) {
   const credentials = ownCredentialsOf(machine, config, 'controller');
   const runtime = secured(machine, config, undefined);
@@ -56,7 +58,7 @@ export async function startController(
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
   const shared = assemble(runtime, config, credentials);
-  const parts = { ...shared, elections: new Elections(shared), configFile };
+  const parts = { ...shared, elections: new Elections(shared), configFile, overridden };
   const { client, elections, groups, internalErrors, node, relay } = parts;
   const membership = new RaftMembership(parts);
   // A bug in these checks does not end the process. That is safe, as only Raft changes the stored

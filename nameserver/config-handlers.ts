@@ -67,12 +67,12 @@ export function configHandlers(
 }
 
 function update(
-  { config, configFile, disk, log }: NameServerParts,
+  { config, configFile, disk, log, overridden }: NameServerParts,
   text: string,
   isFromServer: boolean,
 ): void {
   const blackList = [...PROTECTED, ...config.configBlackList.split(';')];
-  const place = { disk, log, file: configFile, blackList, isFromServer };
+  const place = { disk, log, file: configFile, overridden, blackList, isFromServer };
   const outcome = changeSettings(nameServerSchema, config, text, place);
   if ('refused' in outcome) throw new Failure(outcome.refused, outcome.message);
 }

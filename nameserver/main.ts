@@ -40,6 +40,8 @@ const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 export interface NameServerOptions {
   /** The properties file of the name server. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
+  /** The keys of arguments and variables that override the file. */
+  readonly overridden?: ReadonlySet<string> | undefined;
   readonly registry?: MetricsRegistry;
 }
 
@@ -57,13 +59,13 @@ export interface NameServer extends AsyncDisposable {
 export async function startNameServer(
   machine: Runtime,
   config: NameServerConfig,
-  { configFile, registry = new MetricsRegistry() }: NameServerOptions = {},
+  { configFile, overridden, registry = new MetricsRegistry() }: NameServerOptions = {},
 ): Promise<NameServer> {
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'nameserver'));
   const client = new RemotingClient(runtime, {
     connectTimeoutMs: NOTICE_TIMEOUT_MS,
   });
-  const parts = assemble(runtime, config, client, configFile);
+  const parts = { ...assemble(runtime, config, client, configFile), overridden };
   const meter = nameServerMeter(registry);
   showInternalErrors(runtime, meter);
   const liveness = watchLiveness(parts, (count) => {

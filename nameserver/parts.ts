@@ -17,4 +17,5 @@ export interface NameServerParts {
   readonly startMs: number;
   /** The properties file of the name server, to which live changes are written. */
   readonly configFile: string | undefined;
+  readonly overridden?: ReadonlySet<string> | undefined;
 }

@@ -95,6 +95,8 @@ export interface Disk {
   /** Like `syncFolder`, but on another thread. Throws if the sync cannot begin. */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void;
   space(folder: string): DiskSpace;
+  /** The file to which the symbolic links in an existing path lead. Absent if the disk has no links. */
+  followLinks?(path: string): string;
   /**
    * Removes all access rights except those of owner and group, if this process is allowed to. New files
    * are created with these rights. The method is absent if the disk has no access rights.

@@ -47,6 +47,7 @@ export interface OperationParts {
   readonly removeUnusedTopics: () => void;
   readonly runtime: Runtime;
   readonly configFile: string | undefined;
+  readonly overridden?: ReadonlySet<string> | undefined;
 }
 
 /** Whether each `READ_AHEAD_MODE` reads ahead. The numbers come from the system call `madvise`. */
@@ -134,10 +135,10 @@ export function operationHandlers(
 }
 
 function changeConfig(parts: OperationParts, text: string, isFromServer = false): void {
-  const { config, configFile: file, runtime, onConfigChanged } = parts;
+  const { config, configFile: file, overridden, runtime, onConfigChanged } = parts;
   const { disk, log } = runtime;
   const blackList = [...PROTECTED, ...config.configBlackList.split(';')];
-  const place = { disk, log, file, blackList, isFromServer };
+  const place = { disk, log, file, overridden, blackList, isFromServer };
   const outcome = changeSettings(brokerSchema, config, text, place);
   if ('refused' in outcome) throw new Failure(outcome.refused, outcome.message);
   if (outcome.changed.length > 0) onConfigChanged(outcome.changed);

@@ -57,6 +57,7 @@ export interface PartsOptions extends Omit<CorePorts, 'listLiteSubscribers'> {
   /** If absent, the broker takes no backups. */
   readonly openBucket?: OpenBucket;
   readonly openTierThreads?: OpenTierThreads | undefined;
+  readonly overridden?: ReadonlySet<string> | undefined;
   readonly version?: string | undefined;
   readonly restored?: Restored | undefined;
 }
@@ -112,6 +113,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       noteRefusal,
       address: addressOf(config),
       mayHaveMoved: wasWrittenElsewhere(store, storeHostOf(config)),
+      overridden: options.overridden,
       version: options.version,
       restored: options.restored,
       bootMs: clock.wallMs(),

@@ -347,6 +347,7 @@ function brokerAdminHandlers(
       runtime,
       config,
       configFile,
+      overridden: parts.overridden,
       store,
       offsets,
       delays,

@@ -45,7 +45,7 @@ try {
 
 function serve(): void {
   requireSmallFile();
-  const { config, given, notes } = configuration(brokerSchema, {
+  const { config, given, notes, overridden } = configuration(brokerSchema, {
     file,
     assignments: [],
     inherited,
@@ -62,6 +62,7 @@ function serve(): void {
     const options = {
       configFile: file,
       given,
+      overridden,
       labels: { container_broker: name },
       openTierThreads: tierThreads,
       version: ownVersion(),

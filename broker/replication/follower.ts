@@ -293,7 +293,6 @@ export class Follower {
   async #prepare(master: Address, isWanted: () => boolean): Promise<boolean> {
     const { journal, store } = this.#parts;
     const prepared = await this.#askMaster(master, false);
-    if (prepared?.isSecured === true && isWanted()) await this.onSecuredMaster();
     if (!isWanted()) return false;
     this.answer = prepared ?? {};
     if (this.#path === undefined) this.onPrepared(this.answer);
@@ -480,7 +479,9 @@ export class Follower {
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: PREPARE_MS,
       });
-      return code === responseCodes.SUCCESS ? header : undefined;
+      if (code !== responseCodes.SUCCESS) return undefined;
+      if (header.isSecured === true) await this.onSecuredMaster();
+      return header;
     } catch (error) {
       // Disconnect, because an old DNS record may have led to another broker.
       if (error instanceof RemoteRefusal) this.#client.disconnect(formatAddress(master));

@@ -73,7 +73,8 @@ class MixedGroup extends Cluster {
   async askAsAdmin(host: Host, code: number, body: string, fields = {}): Promise<void> {
     const client = new RemotingClient(signing(this.#runtime, ADMIN));
     const answer = client.call(`${host.name}:10911`, { code, fields, body: Buffer.from(body) });
-    expect((await this.simulation.settle(answer)).code).toBe(responseCodes.SUCCESS);
+    const { code: outcome, remark } = await this.simulation.settle(answer);
+    if (outcome !== responseCodes.SUCCESS) throw new Error(remark);
   }
 
   /** Returns a growing list of the brokers that have shown a stranger a message. */

@@ -72,6 +72,8 @@ export class SecuredStore {
       this.#checkSoon();
       throw new NetworkError('Refused', 'Cannot copy a secured log: authentication is not named');
     }
+    // The answer may come after this broker has become the master.
+    this.noteSettings();
     if (isNew) await metadata.saved();
   }
 

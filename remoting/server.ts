@@ -270,18 +270,23 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     client.account = shares?.newcomers;
     if (shares?.isShared) this.#runtime.network.noteShortTurns?.();
     this.#count(client, false);
-    // With fair shares turns are short, so a pause is needed only to show whether a backlog ends. If it
-    // does not end, the pause would only add to the wait.
-    const { backlogMs = 0 } = connection;
-    const needsPause =
-      (shares?.isShared !== true || backlogMs > SUSPECT_MS) && backlogMs <= WAIT_MS_MAX;
     // A full server reads from new connections at once, to find the silent ones and close them.
-    if (this.#connectionLimit.hasRoom && needsPause) this.#bursts?.add(connection);
+    const isPaused = this.#connectionLimit.hasRoom && this.#needsPause(connection);
+    if (isPaused) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();
     this.counts.connectionsAccepted++;
     this.#connections.add(client);
     this.counts.connections = this.#connections.size;
     return new AcceptedConnection(connection, client, this.#accepted);
+  }
+
+  /**
+   * With fair shares turns are short, so a pause is needed only to show whether a backlog ends. If it
+   * does not end, the pause would only add to the wait.
+   */
+  #needsPause({ backlogMs = 0 }: Connection): boolean {
+    const isShared = this.#parts.shares?.isShared === true;
+    return (!isShared || backlogMs > SUSPECT_MS) && backlogMs <= WAIT_MS_MAX;
   }
 
   /**

@@ -71,11 +71,9 @@ export function serveTls(
     else shakeHands(socket, tls, handshake, turns?.countUnpaced());
   };
   const onClose = (): void => handshake.onFailed(`${FAILED}: ${ENDED}`);
+  const events = { onData: begin, onDrain() {}, onClose };
   if (turns === undefined || connection.releaseSocket === undefined) begin(bytes);
-  else
-    turns
-      .pace(connection, { onData: begin, onDrain() {}, onClose }, handshake.onWaited)
-      .onData(bytes);
+  else turns.pace(connection, events, handshake.onWaited).onData(bytes);
 }
 
 function shakeHands(

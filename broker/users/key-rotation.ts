@@ -246,9 +246,10 @@ export class KeyRotation {
     }
     const reason = userSharing.findKeyRefusal();
     if (reason !== undefined) {
-      const lacksPasswords = [...users.stored.values()].some((one) =>
-        users.passwords.isUnreadable(one),
-      );
+      const { passwords, stored } = users;
+      const lacksPasswords = stored
+        .entries()
+        .some(([name, user]) => passwords.isUnreadable(passwords.decrypt(name, user)));
       return { kind: lacksPasswords ? 'keyMissing' : 'keyFileMissing', reason };
     }
     const lostId = users.keyIds.find((id) => !this.#canRead(id));

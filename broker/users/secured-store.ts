@@ -9,7 +9,6 @@
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { BrokerRole } from '../lifecycle/role.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { Users } from './users.ts';
 
@@ -23,7 +22,10 @@ interface SecuredParts {
   /** The options that were written. If absent, all count as written. */
   readonly given: Pick<ReadonlySet<string>, 'has'> | undefined;
   readonly metadata: Pick<Metadata, 'saved' | 'stop'>;
-  readonly role: Pick<BrokerRole, 'isMaster' | 'whileMaster'>;
+  readonly role: {
+    readonly isMaster: boolean;
+    whileMaster(service: { start(): void; stop(): void }): void;
+  };
   readonly schedule: () => void;
   readonly users: Users;
 }

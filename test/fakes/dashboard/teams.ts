@@ -282,10 +282,11 @@ function targetsOf({ properties, topic }: protocol.DecodedRecord): string {
   return [protocol.isSystemTopic(topic) ? all.get(PROPERTY.REAL_TOPIC) : topic, light].join();
 }
 
-/** With the record of the journal that has the team's password. */
+/** With the record of the journal that has the team's encrypted password. */
 function copiesOf(store: MessageStore, team: string, handles: ReadonlyMap<string, string>) {
   return recordsOf(store).flatMap(({ body, logOffset, queueId, queueOffset, storeHost, topic }) => {
-    const [, group] = new RegExp(`(${team}-\\w+)-(?:body|password)`).exec(body.toString()) ?? [];
+    const mark = new RegExp(`${team}-\\w+(?=-body|.*~~~encrypted)`);
+    const [group] = mark.exec(body.toString()) ?? [];
     if (group === undefined) return [];
     const id = protocol.offsetMessageId(storeHost, logOffset);
     return { topic, queueId, queueOffset, group, id, handle: handles.get(group) ?? 'none' };

@@ -1056,6 +1056,8 @@ spec:
                   enum:
                     - Retain
                     - Delete
+                deletionProtection:
+                  type: boolean
                 nameServer:
                   type: object
                   x-kubernetes-validations:
@@ -3486,10 +3488,6 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
-                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
-                  reason: FieldValueForbidden
-                  fieldPath: .site.primary
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -3850,9 +3848,25 @@ spec:
                     required:
                       - name
                       - address
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
+            - rule: "!has(self.spec.site) || has(oldSelf.spec.site) || oldSelf.?status.?site.hasValue() || self.spec.site.primary == self.spec.site.name"
+              message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.site.primary
             - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
@@ -5190,6 +5204,9 @@ spec:
                   enum:
                     - Retain
                     - Delete
+                deletionProtection:
+                  type: boolean
+                  description: Whether a deletion of the cluster is refused, or else waits.
                 nameServer:
                   type: object
                   description: "The name servers: a NameServer of the name of the cluster."
@@ -7712,10 +7729,6 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
-                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
-                  reason: FieldValueForbidden
-                  fieldPath: .site.primary
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -8145,9 +8158,29 @@ spec:
                     required:
                       - name
                       - address
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
+            - rule: "!has(self.spec.site) || has(oldSelf.spec.site) || oldSelf.?status.?site.hasValue() || self.spec.site.primary == self.spec.site.name"
+              message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.site.primary
             - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
@@ -8965,6 +8998,18 @@ spec:
                       maxLength: 64
                   required:
                     - uid
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -9821,6 +9866,22 @@ spec:
                       maxLength: 64
                   required:
                     - uid
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -10599,6 +10660,18 @@ spec:
                     required:
                       - pod
                       - ready
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -11484,6 +11557,22 @@ spec:
                     required:
                       - pod
                       - ready
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -13368,6 +13457,18 @@ spec:
                     required:
                       - index
                       - name
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -15577,6 +15678,22 @@ spec:
                     required:
                       - index
                       - name
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -16454,6 +16571,18 @@ spec:
                         maxLength: 1024
                     required:
                       - name
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -17457,6 +17586,22 @@ spec:
                         maxLength: 1024
                     required:
                       - name
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -17886,6 +18031,18 @@ spec:
                     type: string
                     maxLength: 127
                   x-kubernetes-list-type: atomic
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -18342,6 +18499,22 @@ spec:
                     type: string
                     maxLength: 127
                   x-kubernetes-list-type: atomic
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -18650,6 +18823,18 @@ spec:
                 groupName:
                   type: string
                   maxLength: 253
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -18988,6 +19173,22 @@ spec:
                   type: string
                   description: Name among clients.
                   maxLength: 253
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -19342,6 +19543,18 @@ spec:
                       maxLength: 40
                   required:
                     - hash
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -19726,6 +19939,22 @@ spec:
                       maxLength: 40
                   required:
                     - hash
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -20057,6 +20286,18 @@ spec:
                   maxProperties: 64
                   additionalProperties:
                     type: integer
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -20412,6 +20653,22 @@ spec:
                   maxProperties: 64
                   additionalProperties:
                     type: integer
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:

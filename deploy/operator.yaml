@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 3b89821bc00ecf28
-# text d94d4bc1cbcaeaf0
+# chart 893b0611fca0b4a6
+# text 286786451bab8a24
 ---
 apiVersion: v1
 kind: Namespace
@@ -37,16 +37,13 @@ rules:
   - apiGroups:
       - gantrymq.io
     resources:
-      - consumergroups
       - rocketmqclusters
-      - tenants
-      - topics
-      - users
     verbs:
       - get
       - list
       - watch
       - patch
+      - delete
   - apiGroups:
       - gantrymq.io
     resources:
@@ -87,6 +84,18 @@ rules:
       - create
       - patch
       - delete
+  - apiGroups:
+      - gantrymq.io
+    resources:
+      - consumergroups
+      - tenants
+      - topics
+      - users
+    verbs:
+      - get
+      - list
+      - watch
+      - patch
   - apiGroups:
       - apps
     resources:

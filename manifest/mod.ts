@@ -71,6 +71,8 @@ export {
 export { type Tenant, tenantName, tenantPrefixes } from './kinds/tenant.ts';
 export { TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from './kinds/topic.ts';
 export { findTokenSubject, hasPassword, type User, userName } from './kinds/user.ts';
+export type { Loss } from './losses/decision.ts';
+export { findLosses, losingFieldsOf } from './losses/losses.ts';
 export {
   BROKER_FILE,
   brokerAccount,
@@ -180,7 +182,7 @@ export {
 } from './role-files/security.ts';
 export { tierProperties } from './role-files/tiering.ts';
 export { admissionRules, brokenAdmissions } from './schema/admission.ts';
-export { check } from './schema/check.ts';
+export { check, withDefaults } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
 export type { TransitionRule } from './schema/rule.ts';
@@ -209,7 +211,7 @@ export {
   type StatedCondition,
 } from './vocabulary/conditions.ts';
 export { type EventReason, eventReasons, REPORTING_CONTROLLER } from './vocabulary/events.ts';
-export { fieldManagers } from './vocabulary/field-managers.ts';
+export { fieldManagers, GUARD_FIELD_MANAGER } from './vocabulary/field-managers.ts';
 export { type FinalizerName, finalizers } from './vocabulary/finalizers.ts';
 export { type Gate, gates } from './vocabulary/gates.ts';
 export { labels, MANAGED_BY } from './vocabulary/labels.ts';

@@ -16,6 +16,7 @@ import { brokerSetReconciler } from './brokerset/reconciler.ts';
 import { clusterReconciler } from './cluster/reconciler.ts';
 import { consumerGroupReconciler } from './consumergroup/reconciler.ts';
 import { controllerReconciler } from './controller/reconciler.ts';
+import { asAccepted, guarded } from './guard/guard.ts';
 import { ApiServer } from './kube/api/api-server.ts';
 import { httpTransport } from './kube/api/transport.ts';
 import { loadCredentials } from './kube/credentials/discovery.ts';
@@ -79,6 +80,7 @@ export async function startOperator(
     new ApiServer(runtime, transport, timeCalls(meter)),
     {
       reconcilers: allReconcilers(keys, config, namespace),
+      keep: asAccepted,
       namespaces: namespacesOf(config),
       selector: findLabelSelector(config.selector) ?? (() => false),
       concurrency: config.concurrency,
@@ -118,7 +120,7 @@ export function allReconcilers(
 ): readonly Reconciler[] {
   const { imageRepository: images, supervisedUpgrades: isSupervised, upgradePause } = config;
   const { upgradeWindow: window } = config;
-  return [
+  const reconcilers = [
     clusterReconciler({ pauseMs: upgradePause * 1000, isSupervised, window }, images, ownNamespace),
     nameServerReconciler(keys.nameServer, images),
     controllerReconciler(keys.controller, images),
@@ -129,6 +131,7 @@ export function allReconcilers(
     userReconciler(),
     tenantReconciler(),
   ] as Reconciler[];
+  return reconcilers.map(guarded);
 }
 
 function namespacesOf({ namespaces }: Pick<OperatorConfig, 'namespaces'>): readonly string[] {

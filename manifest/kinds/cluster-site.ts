@@ -80,9 +80,11 @@ export const siteRules = NEEDS.map(
 export const siteTransitions: readonly TransitionRule<ClusterSpec>[] = [
   {
     path: 'spec.site.primary',
-    cel: '!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name',
-    holds: ({ spec: { site } }, before) =>
-      site === undefined || before.spec.site !== undefined || site.primary === site.name,
+    at: 'root',
+    // While an edit without `site` is held, only the status shows that the cluster is a site.
+    cel: '!has(self.spec.site) || has(oldSelf.spec.site) || oldSelf.?status.?site.hasValue() || self.spec.site.primary == self.spec.site.name',
+    holds: ({ spec: { site } }, { spec, status }) =>
+      site === undefined || (spec.site ?? status?.site) !== undefined || site.primary === site.name,
     message:
       'a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`',
   },

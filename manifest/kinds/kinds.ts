@@ -16,6 +16,7 @@ import type {
   TransitionRule,
   UnimplementedField,
 } from '../schema/rule.ts';
+import { withAccepted } from '../status/accepted.ts';
 import { brokerSetStatus } from '../status/broker-set.ts';
 import { controllerStatus, proxyStatus } from '../status/controller-and-proxy.ts';
 import { nameServerStatus } from '../status/name-server.ts';
@@ -120,7 +121,7 @@ function kind<Schema extends TSchema & { static?: Named<unknown> }, Spec>({
   type Manifest = Static<Schema> & Named<Spec>;
   return {
     schema,
-    status,
+    status: withAccepted(status),
     rules,
     transitions,
     admissions,

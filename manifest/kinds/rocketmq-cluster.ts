@@ -102,6 +102,9 @@ const clusterSpec = block({
     default: 'Retain',
     description: 'Volumes of a deleted cluster.',
   }),
+  deletionProtection: Type.Optional(
+    Type.Boolean({ description: 'Whether a deletion of the cluster is refused, or else waits.' }),
+  ),
 });
 
 export type ClusterSpec = Static<typeof clusterSpec>;
@@ -225,6 +228,12 @@ export const clusterUnimplemented: readonly UnimplementedField[] = [
   {
     path: 'spec.deletionPolicy',
     reason: 'only the operator deletes volumes with the cluster',
+    remedy: 'leave it out',
+    onlyIn: 'operator',
+  },
+  {
+    path: 'spec.deletionProtection',
+    reason: 'only Kubernetes deletes a cluster',
     remedy: 'leave it out',
     onlyIn: 'operator',
   },

@@ -21,6 +21,7 @@ interface WithFloor {
 
 /** The fields of a status that rules read. */
 interface RuleStatus extends WithFloor {
+  readonly site?: object | undefined;
   readonly conditions?: readonly { readonly type: string; readonly reason: string }[];
   readonly components?: readonly (WithFloor & { readonly kind: string; readonly name: string })[];
 }

@@ -41,7 +41,7 @@ export const annotations = {
   approve: {
     name: 'gantrymq.io/approve',
     by: 'person',
-    doc: 'On a BrokerSet: steps that may be taken, separated by commas. The status shows the value for an update of a group, its removal, keeping or discarding what only its kept claims have, giving up its tiered messages, or an election that may lose messages. On a RocketMQCluster: the promotion of its site. Each value approves one step only.',
+    doc: 'Steps that may be taken, separated by commas. The status shows each value, which approves one step only. On any kind: an edit that loses something. On a BrokerSet: an update of a group, its removal, keeping or discarding what only its kept claims have, or an election that may lose messages. On a RocketMQCluster: the promotion of its site. On a Topic: its deletion with unread messages.',
   },
   upgradeTo: {
     name: 'gantrymq.io/upgrade-to',
@@ -122,6 +122,11 @@ export const annotations = {
     name: 'gantrymq.io/owner',
     by: 'operator',
     doc: 'On a claim: kind, namespace, name and group whose data it holds.',
+  },
+  protection: {
+    name: 'gantrymq.io/protection',
+    by: 'operator',
+    doc: 'On a claim of a broker: the fields of its set that protect the messages. A new set that would lower them waits for an approval.',
   },
   tierId: {
     name: 'gantrymq.io/tier-id',

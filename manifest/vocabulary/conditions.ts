@@ -1,6 +1,6 @@
 /**
  * Every condition that the operator writes into a status, with all of its reasons. Using any other type
- * or reason is a compile error. `Reconciling`, `Stalled`, `UpgradePending`, `DiskFilling` and
+ * or reason is a compile error. `Reconciling`, `Stalled`, `ChangeHeld`, `UpgradePending`, `DiskFilling` and
  * `MessagesRemoved` exist only while they are true, as in kstatus. `BackedUp`, `Restored`, `Tiered` and
  * `StandbyReady` exist only if the spec uses their feature. All others always exist, with status Unknown
  * if necessary.
@@ -114,6 +114,7 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       ComponentProblem: 'A component has a problem that it cannot solve; the message names each.',
+      ChangeHeld: 'An edit or the deletion of the cluster waits; the message says why.',
       Unprotected: 'A listener is published without users or without TLS; the message names each.',
       None: 'No component has one.',
     },
@@ -130,6 +131,15 @@ export const conditionTypes = {
       ByChoice: 'The spec opens the ports, for example by `auth.logOnly`.',
       OwnUsers: 'A component has users of its own, so the operator gives no server an identity.',
       Unknown: 'The cluster is paused or invalid, and has not been checked before.',
+    },
+  },
+  ChangeHeld: {
+    doc: 'An edit or a deletion waits for a person, and all runs on as before. The other conditions describe the spec that was last accepted.',
+    isAsked: false,
+    reasons: {
+      WouldLose:
+        'The edit lowers protection, copies or retention, or drops data; the message says what, and has the command that approves it.',
+      Protected: 'A cluster with `deletionProtection` was deleted; the message has both ways out.',
     },
   },
   UpgradePending: {

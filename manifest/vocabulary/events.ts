@@ -20,6 +20,8 @@ export const eventReasons = {
     doc: 'Another operator acts on the object, so this one leaves it alone.',
   },
   CrdOutdated: { type: 'Warning', doc: 'The CRD of its kind is older than the operator.' },
+  ChangeHeld: { type: 'Warning', doc: 'An edit or a deletion would lose something, and waits.' },
+  ChangeApproved: { type: 'Normal', doc: 'An edit that loses something was approved.' },
   GateHeld: { type: 'Normal', doc: 'The next step waits for a gate.' },
   GateSkipped: { type: 'Warning', doc: 'A gate was passed because an annotation says so.' },
   RollStarted: { type: 'Normal', doc: 'Pods are going to be replaced.' },

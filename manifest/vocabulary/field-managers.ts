@@ -23,4 +23,7 @@ export const fieldManagers = {
   Tenant: { name: 'gantry-tenant', doc: 'Status and finalizer of Tenants.' },
 } as const satisfies Readonly<Record<string, FieldManagerRow>>;
 
+/** Owns `status.accepted` and the condition `ChangeHeld` of every kind. */
+export const GUARD_FIELD_MANAGER = 'gantry-guard';
+
 export type FieldManager = (typeof fieldManagers)[keyof typeof fieldManagers]['name'];

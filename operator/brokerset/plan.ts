@@ -19,6 +19,7 @@ import {
 } from '../../manifest/mod.ts';
 import { holdsMessages } from '../backup/groups.ts';
 import type { Stall } from '../kube/mod.ts';
+import { approvalCommand, isApproved } from '../workload/approvals.ts';
 import type { HeldGate } from '../workload/gates.ts';
 import {
   chooseDisruption,
@@ -32,7 +33,6 @@ import {
 } from '../workload/plan.ts';
 import { plainTemplates } from '../workload/stateful-set-facts.ts';
 import type { DisruptiveAction, QuietAction } from './actions.ts';
-import { approvalCommand, isApproved } from './approvals.ts';
 import { filesOf } from './broker-conf.ts';
 import { findFullBlock, inSyncMarks, latePods } from './budget.ts';
 import { brokerDataOwner, claimMarks } from './claim-owners.ts';

@@ -6,8 +6,8 @@
  */
 import { type ElectionPreview, generationOf } from '../admin/mod.ts';
 import { type Stall, timeText } from '../kube/mod.ts';
+import { approvalCommand, isApproved } from '../workload/approvals.ts';
 import { isNew } from '../workload/unit.ts';
-import { approvalCommand, isApproved } from './approvals.ts';
 import type { Observed, ObservedGroup } from './observed.ts';
 import { isHeldByControllers } from './replication.ts';
 

@@ -89,6 +89,7 @@ export function liveChild(component: LiveComponent): LiveChild {
   const { groups = 0, readyGroups = 0, addresses = [] } = status;
   const isDeleting = metadata.deletionTimestamp !== undefined;
   const said = reportedState(component);
+  const held = component.held?.message;
   const isSettled = said.isReady && !isDeleting && !concernsPods(said.work);
   return {
     kind,
@@ -97,6 +98,7 @@ export function liveChild(component: LiveComponent): LiveChild {
     isDeleting,
     release: { version: spec.version, image: spec.image },
     ...said,
+    problems: held === undefined ? said.problems : [held, ...said.problems],
     isReady: said.isReady && !isDeleting,
     isSettled: isSettled && !isOfOtherVersion(component),
     phase: status.phase,

@@ -106,6 +106,7 @@ async function reconcile(object: LiveCluster, parts: Parts, context: Context): P
     observed: { ...observed, children: observed.children.map((one) => afterActions(one, results)) },
     plan,
     wait,
+    held: object.held?.message,
     unguarded: 'manifest' in read ? brokenAdmissions(publishingGuards, read.manifest.spec) : [],
     unusable: problemOf(read, results, [security, exposure]),
     monitoring,

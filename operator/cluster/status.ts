@@ -40,6 +40,8 @@ export interface StatusFacts {
   readonly unusable: ClusterPlan['stalled'];
   /** The listeners that a stored cluster publishes without protection. */
   readonly unguarded?: readonly { readonly path: string; readonly message: string }[];
+  /** Why an edit or the deletion of the cluster waits. */
+  readonly held?: string | undefined;
   /** Undefined when monitoring was not checked. */
   readonly monitoring: MonitoringCondition | undefined;
   /** Undefined when security was not checked. */
@@ -253,6 +255,7 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
 function needsAction({
   observed: { children },
   site,
+  held,
   unguarded = [],
 }: StatusFacts): StatedCondition {
   const type = 'NeedsAction';
@@ -260,6 +263,9 @@ function needsAction({
     child.problems.map((problem) => `${shownChild(child)}: ${problem}`),
   );
   each.push(...neededActions(site));
+  if (held !== undefined) {
+    return { type, status: 'True', reason: 'ChangeHeld', message: [held, ...each].join('\n') };
+  }
   if (unguarded.length > 0) {
     const open = unguarded.map(({ path, message }) => `${path}: ${message}`);
     return { type, status: 'True', reason: 'Unprotected', message: [...open, ...each].join('\n') };

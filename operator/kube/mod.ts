@@ -22,8 +22,8 @@ export type { Expectations } from './cache/expectations.ts';
 export { Reflector, type RestartCause } from './cache/reflector.ts';
 export { ALL, type Scope, Store } from './cache/store.ts';
 export { loadCredentials } from './credentials/discovery.ts';
-export { ForeignObjectError, isBug, KubeError } from './errors.ts';
-export { canonicalHash } from './objects/canonical-json.ts';
+export { BehindError, ForeignObjectError, isBug, KubeError } from './errors.ts';
+export { canonicalHash, canonicalJson } from './objects/canonical-json.ts';
 export {
   type Condition,
   type Stall,

@@ -92,7 +92,7 @@ function askAll(
   );
 }
 
-async function contentsOf(
+export async function contentsOf(
   brokers: readonly BrokerView<TopicSettings>[],
   topic: string,
   { access, signal }: Context,

@@ -28,6 +28,7 @@ import { planTopic } from './plan.ts';
 import { Readers } from './readers.ts';
 import { reportRemovals } from './report.ts';
 import { topicStatus } from './status.ts';
+import { withUnread } from './unread.ts';
 
 const AWAITED_POLL_MS = 30_000;
 
@@ -63,7 +64,8 @@ async function reconcile(object: LiveTopic, context: Context): Promise<Outcome> 
   const read = readObject('Topic', object);
   const wanted: Wanted = 'manifest' in read ? wantedOf(object, read.manifest) : { unusable: read };
   const name = 'name' in wanted ? wanted.name : object.metadata.name;
-  const seen = await observeEntity(kind, object, wanted, context);
+  const found = await observeEntity(kind, object, wanted, context);
+  const seen = await withUnread(object, name, found, context);
   const topic = 'manifest' in read ? read.manifest : undefined;
   const removals = topic
     ? await observeRemovals(object, topic, seen, context)

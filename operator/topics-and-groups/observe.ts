@@ -145,6 +145,8 @@ export interface Observed<Settings> {
   /** The time since the object's deletion; undefined if it is not deleted. */
   readonly deletedForMs?: number | undefined;
   readonly isNamespaceTerminating: boolean;
+  /** Why a deleted entity stays on the brokers for now. */
+  readonly kept?: string;
   /** The broker sets that the spec names and that have no serving group. */
   readonly missingSets: readonly string[];
   readonly brokers: readonly BrokerView<Settings>[];

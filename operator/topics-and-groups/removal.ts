@@ -23,6 +23,7 @@ export function planRemoval<Settings>(observed: Observed<Settings>): EntityPlan<
     const drop = { kind: 'DropFinalizer', event: 'Released', why: release } as const;
     return { ...nothing, actions: [drop] };
   }
+  if (observed.kept !== undefined) return { ...nothing, ...planKept(observed, observed.kept) };
   // An empty list of brokers means that the cluster's state is unknown, so keep waiting.
   const silent = brokers.length === 0 ? ['any broker group'] : silentBrokers(brokers);
   const removals = brokers.flatMap(({ group, address, found }): EntityAction<Settings>[] =>
@@ -59,9 +60,23 @@ export function planRemoval<Settings>(observed: Observed<Settings>): EntityPlan<
   };
 }
 
+/** A namespace does not wait for readers. The brokers then keep the messages until they expire. */
+function planKept({ isNamespaceTerminating }: Observed<unknown>, message: string) {
+  const why = 'its namespace is deleted, and it has unread messages';
+  const release = { kind: 'DropFinalizer', event: 'Released', why } as const;
+  if (isNamespaceTerminating) return { actions: [release] };
+  const conditions = [
+    condition('Ready', 'False', 'Deleting', message),
+    condition('Reconciling', 'True', 'Deleting', message),
+  ];
+  return { actions: [], conditions, requeueAfterMs: REMOVAL_MS };
+}
+
 /** Whether the object is deleted, and the access that it has given must end now. */
 export function isEnding(observed: Observed<unknown>): boolean {
-  const { deletedForMs, hasFinalizer } = observed;
+  const { deletedForMs, hasFinalizer, kept, isNamespaceTerminating } = observed;
+  // Those who have been granted the topic must be able to read the rest.
+  if (kept !== undefined && !isNamespaceTerminating) return false;
   return deletedForMs !== undefined && hasFinalizer && whyReleased(observed) === undefined;
 }
 

@@ -12,16 +12,13 @@ watched:
   - apiGroups:
       - gantrymq.io
     resources:
-      - consumergroups
       - rocketmqclusters
-      - tenants
-      - topics
-      - users
     verbs:
       - get
       - list
       - watch
       - patch
+      - delete
   - apiGroups:
       - gantrymq.io
     resources:
@@ -62,6 +59,18 @@ watched:
       - create
       - patch
       - delete
+  - apiGroups:
+      - gantrymq.io
+    resources:
+      - consumergroups
+      - tenants
+      - topics
+      - users
+    verbs:
+      - get
+      - list
+      - watch
+      - patch
   - apiGroups:
       - apps
     resources:

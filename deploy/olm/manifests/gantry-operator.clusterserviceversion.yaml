@@ -407,16 +407,13 @@ spec:
             - apiGroups:
                 - gantrymq.io
               resources:
-                - consumergroups
                 - rocketmqclusters
-                - tenants
-                - topics
-                - users
               verbs:
                 - get
                 - list
                 - watch
                 - patch
+                - delete
             - apiGroups:
                 - gantrymq.io
               resources:
@@ -457,6 +454,18 @@ spec:
                 - create
                 - patch
                 - delete
+            - apiGroups:
+                - gantrymq.io
+              resources:
+                - consumergroups
+                - tenants
+                - topics
+                - users
+              verbs:
+                - get
+                - list
+                - watch
+                - patch
             - apiGroups:
                 - apps
               resources:

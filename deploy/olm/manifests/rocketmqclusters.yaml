@@ -1055,6 +1055,8 @@ spec:
                   enum:
                     - Retain
                     - Delete
+                deletionProtection:
+                  type: boolean
                 nameServer:
                   type: object
                   x-kubernetes-validations:
@@ -3485,10 +3487,6 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
-                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
-                  reason: FieldValueForbidden
-                  fieldPath: .site.primary
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -3849,9 +3847,25 @@ spec:
                     required:
                       - name
                       - address
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
+            - rule: "!has(self.spec.site) || has(oldSelf.spec.site) || oldSelf.?status.?site.hasValue() || self.spec.site.primary == self.spec.site.name"
+              message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.site.primary
             - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
@@ -5189,6 +5203,9 @@ spec:
                   enum:
                     - Retain
                     - Delete
+                deletionProtection:
+                  type: boolean
+                  description: Whether a deletion of the cluster is refused, or else waits.
                 nameServer:
                   type: object
                   description: "The name servers: a NameServer of the name of the cluster."
@@ -7711,10 +7728,6 @@ spec:
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.site) || has(oldSelf.site) || self.site.primary == self.site.name"
-                  message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
-                  reason: FieldValueForbidden
-                  fieldPath: .site.primary
                 - rule: "!has(self.site) || !has(oldSelf.site) || self.site.name == oldSelf.site.name"
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
@@ -8144,9 +8157,29 @@ spec:
                     required:
                       - name
                       - address
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
+            - rule: "!has(self.spec.site) || has(oldSelf.spec.site) || oldSelf.?status.?site.hasValue() || self.spec.site.primary == self.spec.site.name"
+              message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.site.primary
             - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden

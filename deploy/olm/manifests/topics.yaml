@@ -407,6 +407,18 @@ spec:
                     type: string
                     maxLength: 127
                   x-kubernetes-list-type: atomic
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -863,6 +875,22 @@ spec:
                     type: string
                     maxLength: 127
                   x-kubernetes-list-type: atomic
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:

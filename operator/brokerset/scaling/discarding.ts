@@ -2,7 +2,7 @@
  * Deletes a leaving group's tiered objects. Only brokers can delete them, so the brokers restart with
  * tiered storage switched off. The removal then waits until the master has no tiered file. Pure.
  */
-import { approvalCommand, isApproved } from '../approvals.ts';
+import { approvalCommand, isApproved } from '../../workload/approvals.ts';
 import type { ObservedGroup } from '../observed.ts';
 import { hasTieredObjects, whyObjectsStay } from '../tiering/objects.ts';
 import { tieringOf } from '../tiering/status.ts';

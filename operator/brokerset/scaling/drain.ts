@@ -5,7 +5,7 @@
 
 import { PERMISSIONS, parseDurationMs, type WriteAccess } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
-import { approvalCommand, isApproved } from '../approvals.ts';
+import { approvalCommand, isApproved } from '../../workload/approvals.ts';
 import { isUnrouted, type ObservedGroup } from '../observed.ts';
 import { isDiscardDue, planDiscard } from './discarding.ts';
 import {

@@ -14,7 +14,7 @@ import {
   type WriteAccess,
   writeAccessOf,
 } from '../../../manifest/mod.ts';
-import { type Approver, approvalCommand, isApproved } from '../approvals.ts';
+import { type Approver, approvalCommand, isApproved } from '../../workload/approvals.ts';
 import { hasObjects, type Observed, type ObservedGroup, takesWrites } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { findLost, findSilentBroker } from './lost-messages.ts';

@@ -1,6 +1,6 @@
 /** Defines the input for planning scaling, and finds the group to remove next. Pure. */
 import type { BrokerSetSpec } from '../../../manifest/mod.ts';
-import type { Approver } from '../approvals.ts';
+import type { Approver } from '../../workload/approvals.ts';
 import {
   hasObjects,
   type ObservedGroup,

@@ -9,8 +9,8 @@
  */
 import type { BrokerSite, Found } from '../../admin/mod.ts';
 import { LOST_ADVICE } from '../../site/needed-actions.ts';
+import { approvalCommand, isApproved } from '../../workload/approvals.ts';
 import type { KeptData } from '../../workload/volumes/last-copies.ts';
-import { approvalCommand, isApproved } from '../approvals.ts';
 import {
   brokerCount,
   type Observed,

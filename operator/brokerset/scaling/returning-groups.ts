@@ -5,8 +5,8 @@
  */
 import { hashText } from '../../../manifest/mod.ts';
 import { type Inventory, storedIn, type TopicContents } from '../../admin/mod.ts';
+import { approvalCommand, isApproved } from '../../workload/approvals.ts';
 import type { CopyMetadata } from '../actions.ts';
-import { approvalCommand, isApproved } from '../approvals.ts';
 import type { ObservedGroup } from '../observed.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { findSilent, witnessesOf } from './witnesses.ts';

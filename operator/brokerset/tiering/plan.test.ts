@@ -8,7 +8,6 @@ import { exampleFacts, exampleGroup, exampleObserved, exampleSet } from '../fixt
 import { reconciled } from '../fixtures/replicated.ts';
 import type { ObservedGroup } from '../observed.ts';
 import { plan } from '../plan.ts';
-import { findTieringHold } from './guard.ts';
 
 const s3 = { endpoint: 'https://s3.example.com', bucket: 'mq', secretName: 'keys' };
 const SPEC = { tiering: { s3 }, retentionHours: 2000 };
@@ -95,28 +94,4 @@ test('a group that returns from its history opens when it has its copies again',
     return planOf([group], spec).scaling.access.get('it-0');
   };
   expect([accessWith(1), accessWith(2)]).toEqual(['ReadOnly', 'Open']);
-});
-
-test('another endpoint is free, and so is another bucket if the first never worked or a person approves', () => {
-  const holdOf = (place: object, tiering: object, approve = '') => {
-    const set = exampleSet(
-      { tiering: { s3: { ...s3, ...place } } },
-      { [annotations.approve.name]: approve },
-    );
-    const was = {
-      state: 'On',
-      files: 1,
-      isFailing: false,
-      folder: 'mq/it/tier/one/it-0/',
-      ...tiering,
-    };
-    return findTieringHold(set, { groupStatus: [{ name: 'it-0', tiering: was } as never] })
-      ?.message;
-  };
-  const other = { bucket: 'other' };
-  expect(holdOf({ endpoint: 'https://other.example.com', prefix: '/' }, {})).toBeUndefined();
-  expect(holdOf(other, { files: 0, isFailing: true })).toBeUndefined();
-  const [step] = /move-tier-\w+/.exec(holdOf(other, { isFailing: true }) ?? '') ?? [];
-  expect(holdOf(other, {}, step)).toBeUndefined();
-  expect(holdOf({ bucket: 'third' }, {}, step)).toBeDefined();
 });

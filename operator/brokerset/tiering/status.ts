@@ -60,7 +60,7 @@ export function isOff(settings: Settings | undefined): boolean {
 }
 
 /** `BUCKET/PREFIX/` */
-export function placeOf(bucket = '', prefix = ''): string {
+function placeOf(bucket = '', prefix = ''): string {
   return `${[bucket, ...prefix.split('/').filter(Boolean)].join('/')}/`;
 }
 

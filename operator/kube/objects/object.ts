@@ -35,6 +35,16 @@ export interface KubeObject {
   readonly spec?: unknown;
   readonly status?: unknown;
   readonly data?: unknown;
+  /** Present if the API server has an edit or a deletion that this object does not show yet. */
+  readonly held?: HeldChange;
+}
+
+export interface HeldChange {
+  /** The spec and the generation that the API server has. */
+  readonly spec: unknown;
+  readonly generation: number;
+  readonly reason: 'WouldLose' | 'Protected';
+  readonly message: string;
 }
 
 export function isKubeObject(value: unknown): value is KubeObject {

@@ -55,7 +55,7 @@ function owner(kind: string, plural: string, verbs: readonly Verb[]): Resource {
 }
 
 export const resources = {
-  rocketMQClusters: owner('RocketMQCluster', 'rocketmqclusters', [...watching, 'patch']),
+  rocketMQClusters: owner('RocketMQCluster', 'rocketmqclusters', [...watching, 'patch', 'delete']),
   nameServers: owner('NameServer', 'nameservers', owning),
   brokerSets: owner('BrokerSet', 'brokersets', owning),
   controllers: owner('Controller', 'controllers', owning),

@@ -119,8 +119,10 @@ function childOf(owner: KubeObject, desired: Desired): Desired {
 
 function isAsDesired(live: KubeObject, child: Desired): boolean {
   const hash = child.metadata.annotations?.[APPLIED_ANNOTATION];
+  const stored = live.held === undefined ? live : { ...live, spec: live.held.spec };
   return (
-    live.metadata.annotations?.[APPLIED_ANNOTATION] === hash && findDrift(child, live) === undefined
+    live.metadata.annotations?.[APPLIED_ANNOTATION] === hash &&
+    findDrift(child, stored) === undefined
   );
 }
 

@@ -44,10 +44,10 @@ function isForUs({ kind, object, before }: Change): boolean {
   return canonicalJson(withoutStatus(object)) !== canonicalJson(withoutStatus(before));
 }
 
-function withoutStatus({ metadata }: KubeObject): object {
+function withoutStatus({ metadata, held }: KubeObject): object {
   const { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp } =
     metadata;
-  return { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp };
+  return { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp, held };
 }
 
 /** The object's owners of one kind. An object may have several owners, so all are checked. */

@@ -760,6 +760,18 @@ spec:
                     required:
                       - pod
                       - ready
+                accepted:
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                    spec:
+                      type: string
+                    applied:
+                      type: string
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:
@@ -1645,6 +1657,22 @@ spec:
                     required:
                       - pod
                       - ready
+                accepted:
+                  type: object
+                  description: What an edit is compared with, to find what it would lose.
+                  properties:
+                    generation:
+                      type: integer
+                      description: The generation that the operator acts on.
+                    spec:
+                      type: string
+                      description: The last spec that was valid and not held, as JSON.
+                    applied:
+                      type: string
+                      description: Hash of what its cluster had applied.
+                  required:
+                    - generation
+                    - spec
               default:
                 observedGeneration: -1
           x-kubernetes-validations:

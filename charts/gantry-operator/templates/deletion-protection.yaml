@@ -1,0 +1,34 @@
+{{- /* Without this kind, the operator holds the deletion of a protected cluster with its finalizer. */}}
+{{- if and .Values.crds.create (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: deletion-protection.gantrymq.io
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [gantrymq.io]
+        apiVersions: ["*"]
+        operations: [DELETE]
+        resources: [rocketmqclusters]
+  validations:
+    # A namespace that is being deleted loses its volumes anyway, and would only hang.
+    - expression: >-
+        !oldObject.spec.?deletionProtection.orValue(false) || has(oldObject.metadata.deletionTimestamp)
+        || has(namespaceObject.metadata.deletionTimestamp)
+      message: the cluster has deletionProtection; turn that field off first, and approve the edit
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: deletion-protection.gantrymq.io
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  policyName: deletion-protection.gantrymq.io
+  validationActions: [Deny]
+{{- end }}

@@ -1,0 +1,111 @@
+/**
+ * How a field says whether its change can lower protection, copies or retention, or drop data. Pure.
+ *
+ * These changes are no such loss: a grant to somebody who is named, an outage that the former value ends,
+ * and a removal that waits until everything has been read.
+ */
+import { isDeepStrictEqual } from 'node:util';
+
+export type Values = Readonly<Record<string, unknown>>;
+
+export interface Change {
+  readonly before: unknown;
+  readonly now: unknown;
+  /** The whole specs, with their defaults. */
+  readonly specs: { readonly before: Values; readonly now: Values };
+}
+
+/** Says what a change would lose, if anything. It is called only if the two values differ. */
+export type Judge = (change: Change) => string | undefined;
+
+export type Decision = 'harmless' | Judge | Block;
+
+export interface Block {
+  readonly fields: Decisions;
+  /** What is lost without the block. Its fields are then not judged. */
+  readonly whenRemoved?: Judge;
+}
+
+export type Decisions = Readonly<Record<string, Decision>>;
+
+export interface Loss {
+  readonly path: string;
+  readonly message: string;
+}
+
+export function lossesOf(decisions: Decisions, specs: Change['specs']): Loss[] {
+  return lossesIn({ fields: decisions }, '', { ...specs, specs });
+}
+
+/** Whether some change of the field is a loss. */
+export function canLose(decision: Decision): boolean {
+  if (typeof decision !== 'object') return decision !== 'harmless';
+  return decision.whenRemoved !== undefined || Object.values(decision.fields).some(canLose);
+}
+
+export function harmless(...names: readonly string[]): Decisions {
+  return Object.fromEntries(names.map((name) => [name, 'harmless']));
+}
+
+export function fields(decisions: Decisions, whenRemoved?: string): Block {
+  return {
+    fields: decisions,
+    ...(whenRemoved !== undefined && { whenRemoved: () => whenRemoved }),
+  };
+}
+
+/** `levels` has the values from the weakest to the strongest. `undefined` is a field that is left out. */
+export function ordered(levels: readonly unknown[], result: string): Judge {
+  return ({ before, now }) =>
+    levels.indexOf(now) < levels.indexOf(before) ? told(before, now, result) : undefined;
+}
+
+export function turnedOn(result: string): Judge {
+  return ({ before, now }) => (now === true ? told(before, now, result) : undefined);
+}
+
+export function turnedOff(result: string): Judge {
+  return ({ before, now }) => (before === true ? told(before, now, result) : undefined);
+}
+
+/** Without `fallback`, the number of a field that is left out is not known, and may be any. */
+export function lowered(result: string, fallback?: number): Judge {
+  return ({ before = fallback, now = fallback }) =>
+    Number(now) >= Number(before) ? undefined : told(before, now, result);
+}
+
+/** These two never show a value, because it may be a password. */
+export function removed(result: string): Judge {
+  return ({ now }) => (now === undefined ? `left out: ${result}` : undefined);
+}
+
+export function changed(result: string): Judge {
+  return () => `changed: ${result}`;
+}
+
+export function told(before: unknown, now: unknown, result: string): string {
+  const shown = (value: unknown): string =>
+    JSON.stringify(value)?.replaceAll('"', '') ?? 'left out';
+  return `${shown(before)} → ${shown(now)}: ${result}`;
+}
+
+function lossesIn(decision: Decision, path: string, change: Change): Loss[] {
+  const { before, now, specs } = change;
+  if (decision === 'harmless' || isDeepStrictEqual(before, now)) return [];
+  const judge = typeof decision === 'function' ? decision : undefined;
+  const block = typeof decision === 'object' ? decision : undefined;
+  const whole = judge ?? (now === undefined ? block?.whenRemoved : undefined);
+  if (whole !== undefined) {
+    const message = whole(change);
+    return message === undefined ? [] : [{ path, message }];
+  }
+  // A block that is new takes nothing away, unless it is only a group of settings.
+  if (before === undefined && block?.whenRemoved !== undefined) return [];
+  return Object.entries(block?.fields ?? {}).flatMap(([name, inner]) =>
+    lossesIn(inner, path === '' ? name : `${path}.${name}`, {
+      before: (before as Values | undefined)?.[name],
+      now: (now as Values | undefined)?.[name],
+      specs,
+    }),
+  );
+}

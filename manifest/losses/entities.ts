@@ -1,0 +1,92 @@
+/** The decision of each field of topics, consumer groups, users and tenants. */
+import { TOPIC_ATTRIBUTE_FIELDS, type TopicSpec } from '../kinds/topic.ts';
+import {
+  type Decisions,
+  fields,
+  harmless,
+  type Judge,
+  lowered,
+  ordered,
+  turnedOff,
+  type Values,
+} from './decision.ts';
+
+const clusterRef = fields(harmless('name', 'namespace'));
+const rates = harmless('sendMessages', 'sendBytes', 'receiveMessages', 'receiveBytes');
+const deletes = (what: string): Judge => ordered(['Delete', 'Retain'], `${what} with this object`);
+
+/** Each of these times may be written as a field or as an attribute. */
+const TIMES = {
+  retentionHours: lowered('older messages may be deleted'),
+  liteExpirationMinutes: lowered('idle lite topics are deleted earlier', Number.POSITIVE_INFINITY),
+};
+
+function judgeTime(field: keyof typeof TIMES): Judge {
+  const timeOf = (spec: Values): unknown =>
+    spec[field] ?? (spec as TopicSpec).attributes[TOPIC_ATTRIBUTE_FIELDS[field]];
+  return ({ specs }) => {
+    const [before, now] = [timeOf(specs.before), timeOf(specs.now)];
+    return before === now ? undefined : TIMES[field]({ before, now, specs });
+  };
+}
+
+const judgeAttributes: Judge = (change) =>
+  (Object.keys(TIMES) as (keyof typeof TIMES)[])
+    .filter((field) => change.specs.before[field] === change.specs.now[field])
+    .map((field) => judgeTime(field)(change))
+    .find((message) => message !== undefined);
+
+export const topicDecisions: Decisions = {
+  clusterRef,
+  // The first three cannot change. Queues and sets are left only when they have been read.
+  ...harmless('topicName', 'messageType', 'compacted', 'brokerSets', 'permission', 'grants'),
+  queues: fields(harmless('read', 'write')),
+  retentionHours: judgeTime('retentionHours'),
+  liteExpirationMinutes: judgeTime('liteExpirationMinutes'),
+  attributes: judgeAttributes,
+  idempotent: turnedOff('a repeated send is stored twice'),
+  quota: fields(rates),
+  deletionPolicy: deletes('its messages are deleted'),
+};
+
+export const consumerGroupDecisions: Decisions = {
+  clusterRef,
+  ...harmless('groupName', 'priorityFactor'),
+  consume: fields({
+    ...harmless('enabled', 'broadcast'),
+    orderly: turnedOff('messages are consumed out of order'),
+  }),
+  // A message that runs out of retries stays, as a dead letter.
+  retry: fields({
+    ...harmless('maxTimes', 'queues', 'delays'),
+    exponential: fields(harmless('initial', 'max', 'multiplier')),
+  }),
+  canary: fields(harmless('messages', 'consumers', 'timeout')),
+  lite: fields({
+    ...harmless('topic', 'exclusive', 'wildcard', 'subscriptionsMax'),
+    ...harmless('resetOnTakeover', 'resetOnUnsubscribe'),
+  }),
+  deletionPolicy: deletes('its offsets are deleted'),
+};
+
+/** An edit of a User never waits, because the same edit may take a right away. */
+export const userDecisions: Decisions = {
+  clusterRef,
+  ...harmless('userName', 'type', 'tenant', 'enabled', 'policies', 'deletionPolicy'),
+  ...harmless('serviceAccountName', 'certificateSubject'),
+  oidc: fields(harmless('issuer', 'subject')),
+  password: fields(harmless('enabled', 'secretName', 'overlap')),
+  quota: fields({ ...rates, connections: 'harmless' }),
+};
+
+export const tenantDecisions: Decisions = {
+  clusterRef,
+  ...harmless('tenantName', 'prefixes', 'namespaces', 'weight', 'grants', 'keepExistingRules'),
+  limits: fields({
+    ...rates,
+    ...harmless('topics', 'queues', 'groups', 'liteTopics', 'users', 'connections'),
+    ...harmless('locks', 'timers', 'storedBytes'),
+  }),
+  otherUsers: ({ now }) => (now === 'Keep' ? 'its other users outlast the tenant' : undefined),
+  deletionPolicy: deletes('the tenant is deleted'),
+};

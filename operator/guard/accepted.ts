@@ -1,0 +1,148 @@
+/**
+ * Holds back each edit that would lose something (`manifest/losses/`), until a person approves it. Pure.
+ *
+ * The status has the spec that was last accepted. While an edit is held, the caches show the object with
+ * that spec and its generation. So all reconcilers go on as before the edit, and none knows of the guard.
+ */
+import {
+  annotations,
+  findLosses,
+  hashText,
+  type KindName,
+  kinds,
+  type Loss,
+  OLDEST_API_VERSION,
+  readObject,
+  withDefaults,
+} from '../../manifest/mod.ts';
+import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
+import { approvalCommand, isApproved } from '../workload/approvals.ts';
+import { withHeldDeletion } from './deletion.ts';
+
+export const HELD = 'ChangeHeld';
+
+/** The part of a status that only the guard writes. */
+export interface GuardStatus {
+  readonly accepted?: Accepted | undefined;
+  readonly held?: Condition | undefined;
+}
+
+interface Accepted {
+  /** The generation that the kind's reconciler has last been given. */
+  readonly generation: number;
+  /** The last spec that was valid and not held, as JSON. */
+  readonly spec: string;
+  /** Of a cluster's component: the hash of what the cluster had applied. */
+  readonly applied?: string;
+}
+
+export interface Guarded extends KubeObject {
+  readonly guard: {
+    readonly stored: GuardStatus;
+    /** What the status must have before the reconciler acts. Undefined if it has that already. */
+    readonly due?: Accepted | undefined;
+    readonly approved?: readonly Loss[] | undefined;
+    /** Whether no operator has acted on the object yet. */
+    readonly isNew: boolean;
+  };
+}
+
+interface Status {
+  readonly accepted?: Accepted;
+  readonly observedGeneration?: number;
+  readonly conditions?: readonly Condition[];
+}
+
+type Spec = Readonly<Record<string, unknown>>;
+
+/** The object as the reconcilers see it. Objects of other kinds stay as they are. */
+export function asAccepted(object: KubeObject): KubeObject {
+  const isOurs = object.apiVersion === OLDEST_API_VERSION && Object.hasOwn(kinds, object.kind);
+  return isOurs ? guardedOf(object) : object;
+}
+
+export function guardedOf(object: KubeObject): Guarded {
+  if ('guard' in object) return object as Guarded;
+  const { accepted, conditions, ...rest } = (object.status ?? {}) as Status;
+  const held = conditions?.find(({ type }) => type === HELD);
+  const others = conditions?.filter((one) => one !== held) ?? [];
+  const status = { ...rest, ...(others.length > 0 && { conditions: others }) };
+  const { observedGeneration = -1 } = rest;
+  // An operator without the guard may have acted on later specs.
+  const before = accepted && accepted.generation >= observedGeneration ? accepted : undefined;
+  const guard = { stored: { accepted, held }, isNew: !accepted && observedGeneration < 0 };
+  const start = guard.isNew && held !== undefined && { held: heldStartOf(object, held) };
+  return withHeldDeletion(judge({ ...object, status, guard, ...start }, before));
+}
+
+/** Only the claims show why a new set waits, so other reconcilers learn of it from its status. */
+function heldStartOf({ spec }: KubeObject, { message, observedGeneration = 0 }: Condition) {
+  return { spec, generation: observedGeneration, reason: 'WouldLose', message } as const;
+}
+
+export function lossesSince(before: unknown, object: KubeObject): Loss[] {
+  const kind = object.kind as KindName;
+  const read = readObject(kind, object);
+  if (!('manifest' in read)) return [];
+  const { manifest } = read;
+  const former = withDefaults(kinds[kind].schema, { ...manifest, spec: before });
+  return findLosses(former as typeof manifest, manifest);
+}
+
+/** Says why the losses wait. Undefined if they are approved. `since` tells equal edits apart. */
+export function findHold(
+  { kind, metadata }: KubeObject,
+  losses: readonly Loss[],
+  since: number,
+): string | undefined {
+  const step = `lose-${hashText(JSON.stringify([since, losses])).slice(0, 8)}`;
+  if (losses.length === 0 || isApproved(step, metadata)) return undefined;
+  const advice = `Apply the former manifest, or accept this with ${approvalCommand(step, metadata, kind)}`;
+  return [...linesOf(losses), advice].join('\n');
+}
+
+export function linesOf(losses: readonly Loss[]): string[] {
+  return losses.map(({ path, message }) => `${path}: ${message}`);
+}
+
+function judge(object: Guarded, before: Accepted | undefined): Guarded {
+  const { generation = 0, annotations: own } = object.metadata;
+  const applied = own?.[annotations.applied.name];
+  if (before?.generation === generation && before.applied === applied) return object;
+  const isValid = 'manifest' in readObject(object.kind as KindName, object);
+  // An invalid spec changes nothing, so the next one is compared with the one before it.
+  const spec = isValid ? JSON.stringify(object.spec) : (before?.spec ?? '');
+  const due = { generation, spec, ...(applied !== undefined && { applied }) };
+  if (!before?.spec || before.spec === spec || isFromCluster(object, before, due)) {
+    return { ...object, guard: { ...object.guard, due } };
+  }
+  const former = JSON.parse(before.spec) as Spec;
+  const losses = lossesSince(former, object);
+  const hold = findHold(object, losses, before.generation);
+  if (hold === undefined) return { ...object, guard: { ...object.guard, due, approved: losses } };
+  return {
+    ...object,
+    metadata: { ...object.metadata, generation: before.generation },
+    spec: { ...former, ...againstDeletion(object.spec as Spec) },
+    held: {
+      spec: object.spec,
+      generation,
+      reason: 'WouldLose',
+      message: `the edit waits, and all runs on as before. It would change:\n${hold}`,
+    },
+  };
+}
+
+/** The cluster's own guard has judged what the cluster applies. But that accepts no edit that is held. */
+function isFromCluster(object: Guarded, before: Accepted, now: Accepted): boolean {
+  const isComponent = controllerOf(object)?.kind === 'RocketMQCluster';
+  return isComponent && before.applied !== now.applied && object.guard.stored.held === undefined;
+}
+
+/** A deletion cannot be undone, so what an edit writes against it holds at once. */
+function againstDeletion({ deletionPolicy, deletionProtection }: Spec): Spec {
+  return {
+    ...(deletionPolicy === 'Retain' && { deletionPolicy }),
+    ...(deletionProtection === true && { deletionProtection }),
+  };
+}

@@ -173,6 +173,58 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.controllerType)"
+                      message: "leave it out: there is one kind of quorum"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerType
+                    - rule: "!has(self.controllerDLegerGroup)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerGroup
+                    - rule: "!has(self.controllerDLegerPeers)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerPeers
+                    - rule: "!has(self.controllerDLegerSelfId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerSelfId
+                    - rule: "!has(self.jraftGroupId)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftGroupId
+                    - rule: "!has(self.jraftServerId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftServerId
+                    - rule: "!has(self.jraftInitConf)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftInitConf
+                    - rule: "!has(self.controllerStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerStorePath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableElectUncleanMaster)"
+                      message: "leave it out: use `uncleanElection` of the BrokerSet"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableElectUncleanMaster
                 tls:
                   type: object
                   default: {}
@@ -504,58 +556,6 @@ spec:
                   message: expected a time from 400ms to 10m
                   reason: FieldValueForbidden
                   fieldPath: .heartbeatTimeout
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('controllerType' in self.config)"
-                  message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerType
-                - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
-                  message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerGroup
-                - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
-                  message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerPeers
-                - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
-                  message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerSelfId
-                - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
-                  message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftGroupId
-                - rule: "!has(self.config) || !('jraftServerId' in self.config)"
-                  message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftServerId
-                - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
-                  message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftInitConf
-                - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
-                  message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerStorePath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableElectUncleanMaster
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -959,6 +959,58 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.controllerType)"
+                      message: "leave it out: there is one kind of quorum"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerType
+                    - rule: "!has(self.controllerDLegerGroup)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerGroup
+                    - rule: "!has(self.controllerDLegerPeers)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerPeers
+                    - rule: "!has(self.controllerDLegerSelfId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerSelfId
+                    - rule: "!has(self.jraftGroupId)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftGroupId
+                    - rule: "!has(self.jraftServerId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftServerId
+                    - rule: "!has(self.jraftInitConf)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftInitConf
+                    - rule: "!has(self.controllerStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerStorePath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableElectUncleanMaster)"
+                      message: "leave it out: use `uncleanElection` of the BrokerSet"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableElectUncleanMaster
                 tls:
                   type: object
                   description: Transport encryption.
@@ -1362,58 +1414,6 @@ spec:
                   message: expected a time from 400ms to 10m
                   reason: FieldValueForbidden
                   fieldPath: .heartbeatTimeout
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('controllerType' in self.config)"
-                  message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerType
-                - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
-                  message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerGroup
-                - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
-                  message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerPeers
-                - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
-                  message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerSelfId
-                - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
-                  message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftGroupId
-                - rule: "!has(self.config) || !('jraftServerId' in self.config)"
-                  message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftServerId
-                - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
-                  message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftInitConf
-                - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
-                  message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerStorePath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableElectUncleanMaster
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden

@@ -198,6 +198,42 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 9876"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.externalListenPort)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalListenPort
+                    - rule: "!has(self.externalBrokerAddresses)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalBrokerAddresses
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.kvConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .kvConfigPath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableControllerInNamesrv)"
+                      message: "leave it out: controllers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerInNamesrv
                 tls:
                   type: object
                   default: {}
@@ -506,42 +542,6 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               x-kubernetes-list-type: atomic
               x-kubernetes-validations:
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 9876; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('externalListenPort' in self.config)"
-                  message: "externalListenPort is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalListenPort
-                - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
-                  message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalBrokerAddresses
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
-                  message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.kvConfigPath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
-                  message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerInNamesrv
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -570,11 +570,13 @@ spec:
                   message: it cannot change without moving the data
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .service
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .service
@@ -749,14 +751,6 @@ spec:
               message: a volume can only grow, or go back to `status.volumeFloor`
               reason: FieldValueForbidden
               fieldPath: .spec.storage.size
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
           description: "Name servers: where clients learn which broker has which topic. The fields are those of gantrymq.io/v1, which describes them."
     - name: v1
       served: true
@@ -967,6 +961,42 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 9876"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.externalListenPort)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalListenPort
+                    - rule: "!has(self.externalBrokerAddresses)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalBrokerAddresses
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.kvConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .kvConfigPath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableControllerInNamesrv)"
+                      message: "leave it out: controllers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerInNamesrv
                 tls:
                   type: object
                   description: Transport encryption.
@@ -1342,42 +1372,6 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               x-kubernetes-list-type: atomic
               x-kubernetes-validations:
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 9876; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('externalListenPort' in self.config)"
-                  message: "externalListenPort is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalListenPort
-                - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
-                  message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalBrokerAddresses
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
-                  message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.kvConfigPath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
-                  message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerInNamesrv
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -1406,11 +1400,13 @@ spec:
                   message: it cannot change without moving the data
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .service
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .service
@@ -1621,11 +1617,3 @@ spec:
               message: a volume can only grow, or go back to `status.volumeFloor`
               reason: FieldValueForbidden
               fieldPath: .spec.storage.size
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service

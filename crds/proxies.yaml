@@ -256,6 +256,50 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `clusterRef` or `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.proxyMode)"
+                      message: "leave it out: brokers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .proxyMode
+                    - rule: "!has(self.grpcServerPort)"
+                      message: "leave it out: use `listeners.grpc.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .grpcServerPort
+                    - rule: "!has(self.remotingListenPort)"
+                      message: "leave it out: use `listeners.remoting.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingListenPort
+                    - rule: "!has(self.remotingAccessAddr)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessAddr
+                    - rule: "!has(self.remotingAccessPort)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessPort
+                    - rule: "!has(self.tlsTestModeEnable)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsTestModeEnable
+                    - rule: "!has(self.tlsCertPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsCertPath
+                    - rule: "!has(self.tlsKeyPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsKeyPath
                 tls:
                   type: object
                   default: {}
@@ -671,50 +715,6 @@ spec:
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('proxyMode' in self.config)"
-                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.proxyMode
-                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
-                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.grpcServerPort
-                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
-                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingListenPort
-                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
-                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessAddr
-                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
-                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessPort
-                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
-                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsTestModeEnable
-                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
-                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsCertPath
-                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
-                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsKeyPath
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -723,19 +723,23 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
@@ -869,23 +873,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
           description: "Proxies: where gRPC clients and clients outside of Kubernetes connect. The fields are those of gantrymq.io/v1, which describes them."
     - name: v1
       served: true
@@ -1167,6 +1154,50 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `clusterRef` or `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.proxyMode)"
+                      message: "leave it out: brokers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .proxyMode
+                    - rule: "!has(self.grpcServerPort)"
+                      message: "leave it out: use `listeners.grpc.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .grpcServerPort
+                    - rule: "!has(self.remotingListenPort)"
+                      message: "leave it out: use `listeners.remoting.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingListenPort
+                    - rule: "!has(self.remotingAccessAddr)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessAddr
+                    - rule: "!has(self.remotingAccessPort)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessPort
+                    - rule: "!has(self.tlsTestModeEnable)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsTestModeEnable
+                    - rule: "!has(self.tlsCertPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsCertPath
+                    - rule: "!has(self.tlsKeyPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsKeyPath
                 tls:
                   type: object
                   description: Transport encryption.
@@ -1663,50 +1694,6 @@ spec:
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('proxyMode' in self.config)"
-                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.proxyMode
-                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
-                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.grpcServerPort
-                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
-                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingListenPort
-                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
-                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessAddr
-                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
-                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessPort
-                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
-                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsTestModeEnable
-                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
-                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsCertPath
-                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
-                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsKeyPath
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -1715,19 +1702,23 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
@@ -1888,20 +1879,3 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting

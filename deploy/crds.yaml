@@ -1061,42 +1061,6 @@ spec:
                 nameServer:
                   type: object
                   x-kubernetes-validations:
-                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.bindAddress
-                    - rule: "!has(self.config) || !('listenPort' in self.config)"
-                      message: "listenPort is rendered from the spec: it is always 9876; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.listenPort
-                    - rule: "!has(self.config) || !('externalListenPort' in self.config)"
-                      message: "externalListenPort is rendered from the spec: use `external`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.externalListenPort
-                    - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
-                      message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.externalBrokerAddresses
-                    - rule: "!has(self.config) || !('managementPort' in self.config)"
-                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.managementPort
-                    - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
-                      message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.kvConfigPath
-                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.configStorePath
-                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.rocketmqHome
-                    - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
-                      message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.enableControllerInNamesrv
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                       message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                       reason: FieldValueForbidden
@@ -1211,12 +1175,48 @@ spec:
                     config:
                       type: object
                       maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                           message: each key must be the name of an option
+                        - rule: "!has(self.bindAddress)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .bindAddress
+                        - rule: "!has(self.listenPort)"
+                          message: "leave it out: it is always 9876"
+                          reason: FieldValueForbidden
+                          fieldPath: .listenPort
+                        - rule: "!has(self.externalListenPort)"
+                          message: "leave it out: use `external`"
+                          reason: FieldValueForbidden
+                          fieldPath: .externalListenPort
+                        - rule: "!has(self.externalBrokerAddresses)"
+                          message: "leave it out: use `external`"
+                          reason: FieldValueForbidden
+                          fieldPath: .externalBrokerAddresses
+                        - rule: "!has(self.managementPort)"
+                          message: "leave it out: it is always 8090"
+                          reason: FieldValueForbidden
+                          fieldPath: .managementPort
+                        - rule: "!has(self.kvConfigPath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .kvConfigPath
+                        - rule: "!has(self.configStorePath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .configStorePath
+                        - rule: "!has(self.rocketmqHome)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .rocketmqHome
+                        - rule: "!has(self.enableControllerInNamesrv)"
+                          message: "leave it out: controllers are a component of their own"
+                          reason: FieldValueForbidden
+                          fieldPath: .enableControllerInNamesrv
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     tls:
                       type: object
                       properties:
@@ -1485,58 +1485,6 @@ spec:
                       message: expected a time from 400ms to 10m
                       reason: FieldValueForbidden
                       fieldPath: .heartbeatTimeout
-                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.bindAddress
-                    - rule: "!has(self.config) || !('managementPort' in self.config)"
-                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.managementPort
-                    - rule: "!has(self.config) || !('controllerType' in self.config)"
-                      message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerType
-                    - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
-                      message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerDLegerGroup
-                    - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
-                      message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerDLegerPeers
-                    - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
-                      message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerDLegerSelfId
-                    - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
-                      message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.jraftGroupId
-                    - rule: "!has(self.config) || !('jraftServerId' in self.config)"
-                      message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.jraftServerId
-                    - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
-                      message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.jraftInitConf
-                    - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
-                      message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerStorePath
-                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.configStorePath
-                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.rocketmqHome
-                    - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                      message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.enableElectUncleanMaster
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                       message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                       reason: FieldValueForbidden
@@ -1631,12 +1579,64 @@ spec:
                     config:
                       type: object
                       maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                           message: each key must be the name of an option
+                        - rule: "!has(self.bindAddress)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .bindAddress
+                        - rule: "!has(self.managementPort)"
+                          message: "leave it out: it is always 8090"
+                          reason: FieldValueForbidden
+                          fieldPath: .managementPort
+                        - rule: "!has(self.controllerType)"
+                          message: "leave it out: there is one kind of quorum"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerType
+                        - rule: "!has(self.controllerDLegerGroup)"
+                          message: "leave it out: the name of the object decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerDLegerGroup
+                        - rule: "!has(self.controllerDLegerPeers)"
+                          message: "leave it out: use `replicas`"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerDLegerPeers
+                        - rule: "!has(self.controllerDLegerSelfId)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerDLegerSelfId
+                        - rule: "!has(self.jraftGroupId)"
+                          message: "leave it out: the name of the object decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .jraftGroupId
+                        - rule: "!has(self.jraftServerId)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .jraftServerId
+                        - rule: "!has(self.jraftInitConf)"
+                          message: "leave it out: use `replicas`"
+                          reason: FieldValueForbidden
+                          fieldPath: .jraftInitConf
+                        - rule: "!has(self.controllerStorePath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerStorePath
+                        - rule: "!has(self.configStorePath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .configStorePath
+                        - rule: "!has(self.rocketmqHome)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .rocketmqHome
+                        - rule: "!has(self.enableElectUncleanMaster)"
+                          message: "leave it out: use `uncleanElection` of the BrokerSet"
+                          reason: FieldValueForbidden
+                          fieldPath: .enableElectUncleanMaster
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     tls:
                       type: object
                       properties:
@@ -1918,50 +1918,6 @@ spec:
                 proxy:
                   type: object
                   x-kubernetes-validations:
-                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.bindAddress
-                    - rule: "!has(self.config) || !('managementPort' in self.config)"
-                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.managementPort
-                    - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                      message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.namesrvAddr
-                    - rule: "!has(self.config) || !('proxyMode' in self.config)"
-                      message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.proxyMode
-                    - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
-                      message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.grpcServerPort
-                    - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
-                      message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.remotingListenPort
-                    - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
-                      message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.remotingAccessAddr
-                    - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
-                      message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.remotingAccessPort
-                    - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
-                      message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.tlsTestModeEnable
-                    - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
-                      message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.tlsCertPath
-                    - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
-                      message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.tlsKeyPath
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                       message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                       reason: FieldValueForbidden
@@ -2123,12 +2079,56 @@ spec:
                     config:
                       type: object
                       maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                           message: each key must be the name of an option
+                        - rule: "!has(self.bindAddress)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .bindAddress
+                        - rule: "!has(self.managementPort)"
+                          message: "leave it out: it is always 8090"
+                          reason: FieldValueForbidden
+                          fieldPath: .managementPort
+                        - rule: "!has(self.namesrvAddr)"
+                          message: "leave it out: use `clusterRef` or `nameServers`"
+                          reason: FieldValueForbidden
+                          fieldPath: .namesrvAddr
+                        - rule: "!has(self.proxyMode)"
+                          message: "leave it out: brokers are a component of their own"
+                          reason: FieldValueForbidden
+                          fieldPath: .proxyMode
+                        - rule: "!has(self.grpcServerPort)"
+                          message: "leave it out: use `listeners.grpc.port`"
+                          reason: FieldValueForbidden
+                          fieldPath: .grpcServerPort
+                        - rule: "!has(self.remotingListenPort)"
+                          message: "leave it out: use `listeners.remoting.port`"
+                          reason: FieldValueForbidden
+                          fieldPath: .remotingListenPort
+                        - rule: "!has(self.remotingAccessAddr)"
+                          message: "leave it out: use `listeners.remoting.advertised`"
+                          reason: FieldValueForbidden
+                          fieldPath: .remotingAccessAddr
+                        - rule: "!has(self.remotingAccessPort)"
+                          message: "leave it out: use `listeners.remoting.advertised`"
+                          reason: FieldValueForbidden
+                          fieldPath: .remotingAccessPort
+                        - rule: "!has(self.tlsTestModeEnable)"
+                          message: "leave it out: use `tls`"
+                          reason: FieldValueForbidden
+                          fieldPath: .tlsTestModeEnable
+                        - rule: "!has(self.tlsCertPath)"
+                          message: "leave it out: use `tls`"
+                          reason: FieldValueForbidden
+                          fieldPath: .tlsCertPath
+                        - rule: "!has(self.tlsKeyPath)"
+                          message: "leave it out: use `tls`"
+                          reason: FieldValueForbidden
+                          fieldPath: .tlsKeyPath
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     tls:
                       type: object
                       properties:
@@ -2419,162 +2419,6 @@ spec:
                         message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
                         reason: FieldValueForbidden
                         fieldPath: .restore
-                      - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
-                        message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerClusterName
-                      - rule: "!has(self.config) || !('brokerName' in self.config)"
-                        message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerName
-                      - rule: "!has(self.config) || !('brokerId' in self.config)"
-                        message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerId
-                      - rule: "!has(self.config) || !('brokerRole' in self.config)"
-                        message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerRole
-                      - rule: "!has(self.config) || !('brokerIP1' in self.config)"
-                        message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerIP1
-                      - rule: "!has(self.config) || !('brokerIP2' in self.config)"
-                        message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerIP2
-                      - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                        message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.bindAddress
-                      - rule: "!has(self.config) || !('listenPort' in self.config)"
-                        message: "listenPort is rendered from the spec: it is always 10911; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.listenPort
-                      - rule: "!has(self.config) || !('managementPort' in self.config)"
-                        message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.managementPort
-                      - rule: "!has(self.config) || !('haListenPort' in self.config)"
-                        message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.haListenPort
-                      - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                        message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.namesrvAddr
-                      - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
-                        message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.fetchNamesrvAddrByAddressServer
-                      - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
-                        message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathRootDir
-                      - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
-                        message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathCommitLog
-                      - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
-                        message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathConsumeQueue
-                      - rule: "!has(self.config) || !('storePathIndex' in self.config)"
-                        message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathIndex
-                      - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
-                        message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storeCheckpoint
-                      - rule: "!has(self.config) || !('abortFile' in self.config)"
-                        message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.abortFile
-                      - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
-                        message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerConfigPath
-                      - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                        message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.rocketmqHome
-                      - rule: "!has(self.config) || !('brokerPermission' in self.config)"
-                        message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerPermission
-                      - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
-                        message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.enableControllerMode
-                      - rule: "!has(self.config) || !('controllerAddr' in self.config)"
-                        message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.controllerAddr
-                      - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
-                        message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.fetchControllerAddrByDnsLookup
-                      - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
-                        message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.haMasterAddress
-                      - rule: "!has(self.config) || !('totalReplicas' in self.config)"
-                        message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.totalReplicas
-                      - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
-                        message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.inSyncReplicas
-                      - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
-                        message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.minInSyncReplicas
-                      - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
-                        message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.allAckInSyncStateSet
-                      - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
-                        message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.enableAutoInSyncReplicas
-                      - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
-                        message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.siteGroupRemoved
-                      - rule: "!has(self.config) || !('siteName' in self.config)"
-                        message: "siteName is rendered from the spec: use `site`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.siteName
-                      - rule: "!has(self.config) || !('startAsStandby' in self.config)"
-                        message: "startAsStandby is rendered from the spec: use `site`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.startAsStandby
-                      - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
-                        message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.restoreEndpoint
-                      - rule: "!has(self.config) || !('flushDiskType' in self.config)"
-                        message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.flushDiskType
-                      - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
-                        message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.fileReservedTime
-                      - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
-                        message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.diskMaxUsedSpaceRatio
-                      - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
-                        message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.diskSpaceCleanForciblyRatio
-                      - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
-                        message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.diskSpaceWarningLevelRatio
                       - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                         message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                         reason: FieldValueForbidden
@@ -2983,12 +2827,168 @@ spec:
                       config:
                         type: object
                         maxProperties: 100
-                        additionalProperties:
-                          type: string
-                          maxLength: 4096
                         x-kubernetes-validations:
                           - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                             message: each key must be the name of an option
+                          - rule: "!has(self.brokerClusterName)"
+                            message: "leave it out: use `clusterName`"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerClusterName
+                          - rule: "!has(self.brokerName)"
+                            message: "leave it out: use `groupPrefix`"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerName
+                          - rule: "!has(self.brokerId)"
+                            message: "leave it out: the controllers decide it"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerId
+                          - rule: "!has(self.brokerRole)"
+                            message: "leave it out: the controllers decide it"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerRole
+                          - rule: "!has(self.brokerIP1)"
+                            message: "leave it out: use `advertise`"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerIP1
+                          - rule: "!has(self.brokerIP2)"
+                            message: "leave it out: the pod decides it"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerIP2
+                          - rule: "!has(self.bindAddress)"
+                            message: "leave it out: the pod decides it"
+                            reason: FieldValueForbidden
+                            fieldPath: .bindAddress
+                          - rule: "!has(self.listenPort)"
+                            message: "leave it out: it is always 10911"
+                            reason: FieldValueForbidden
+                            fieldPath: .listenPort
+                          - rule: "!has(self.managementPort)"
+                            message: "leave it out: it is always 8090"
+                            reason: FieldValueForbidden
+                            fieldPath: .managementPort
+                          - rule: "!has(self.haListenPort)"
+                            message: "leave it out: it is always 10912"
+                            reason: FieldValueForbidden
+                            fieldPath: .haListenPort
+                          - rule: "!has(self.namesrvAddr)"
+                            message: "leave it out: use `nameServers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .namesrvAddr
+                          - rule: "!has(self.fetchNamesrvAddrByAddressServer)"
+                            message: "leave it out: use `nameServers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .fetchNamesrvAddrByAddressServer
+                          - rule: "!has(self.storePathRootDir)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathRootDir
+                          - rule: "!has(self.storePathCommitLog)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathCommitLog
+                          - rule: "!has(self.storePathConsumeQueue)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathConsumeQueue
+                          - rule: "!has(self.storePathIndex)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathIndex
+                          - rule: "!has(self.storeCheckpoint)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storeCheckpoint
+                          - rule: "!has(self.abortFile)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .abortFile
+                          - rule: "!has(self.brokerConfigPath)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerConfigPath
+                          - rule: "!has(self.rocketmqHome)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .rocketmqHome
+                          - rule: "!has(self.brokerPermission)"
+                            message: "leave it out: the operator uses it to drain a group"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerPermission
+                          - rule: "!has(self.enableControllerMode)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .enableControllerMode
+                          - rule: "!has(self.controllerAddr)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .controllerAddr
+                          - rule: "!has(self.fetchControllerAddrByDnsLookup)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .fetchControllerAddrByDnsLookup
+                          - rule: "!has(self.haMasterAddress)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .haMasterAddress
+                          - rule: "!has(self.totalReplicas)"
+                            message: "leave it out: use `replicas`"
+                            reason: FieldValueForbidden
+                            fieldPath: .totalReplicas
+                          - rule: "!has(self.inSyncReplicas)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .inSyncReplicas
+                          - rule: "!has(self.minInSyncReplicas)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .minInSyncReplicas
+                          - rule: "!has(self.allAckInSyncStateSet)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .allAckInSyncStateSet
+                          - rule: "!has(self.enableAutoInSyncReplicas)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .enableAutoInSyncReplicas
+                          - rule: "!has(self.siteGroupRemoved)"
+                            message: "leave it out: the operator uses it to remove a group at both sites"
+                            reason: FieldValueForbidden
+                            fieldPath: .siteGroupRemoved
+                          - rule: "!has(self.siteName)"
+                            message: "leave it out: use `site`"
+                            reason: FieldValueForbidden
+                            fieldPath: .siteName
+                          - rule: "!has(self.startAsStandby)"
+                            message: "leave it out: use `site`"
+                            reason: FieldValueForbidden
+                            fieldPath: .startAsStandby
+                          - rule: "!has(self.restoreEndpoint)"
+                            message: "leave it out: use `restore`"
+                            reason: FieldValueForbidden
+                            fieldPath: .restoreEndpoint
+                          - rule: "!has(self.flushDiskType)"
+                            message: "leave it out: use `flush`"
+                            reason: FieldValueForbidden
+                            fieldPath: .flushDiskType
+                          - rule: "!has(self.fileReservedTime)"
+                            message: "leave it out: use `retentionHours`"
+                            reason: FieldValueForbidden
+                            fieldPath: .fileReservedTime
+                          - rule: "!has(self.diskMaxUsedSpaceRatio)"
+                            message: "leave it out: use `diskWatermarks.cleanAt`"
+                            reason: FieldValueForbidden
+                            fieldPath: .diskMaxUsedSpaceRatio
+                          - rule: "!has(self.diskSpaceCleanForciblyRatio)"
+                            message: "leave it out: use `diskWatermarks.forceCleanAt`"
+                            reason: FieldValueForbidden
+                            fieldPath: .diskSpaceCleanForciblyRatio
+                          - rule: "!has(self.diskSpaceWarningLevelRatio)"
+                            message: "leave it out: use `diskWatermarks.rejectAt`"
+                            reason: FieldValueForbidden
+                            fieldPath: .diskSpaceWarningLevelRatio
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
                       memory:
                         type: object
                         properties:
@@ -3492,39 +3492,48 @@ spec:
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
                   fieldPath: .site.name
-                - rule: "[oldSelf, self].map(s, s.?auth.?enabled.hasValue()) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, s.?auth.?enabled.hasValue()) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "say whether the cluster has users: with true, clients must sign in; with false, whoever reaches it may send, read and delete everything"
                   reason: FieldValueForbidden
                   fieldPath: .auth.enabled
-                - rule: "[oldSelf, self].map(s, (!s.?external.hasValue()||s.?external.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!s.?external.hasValue()||s.?external.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .external
-                - rule: "[oldSelf, self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||(((s.?nameServer.?auth.hasValue()?(s.?nameServer.?auth.?enabled.orValue(false)&&!s.?nameServer.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?nameServer.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||(((s.?nameServer.?auth.hasValue()?(s.?nameServer.?auth.?enabled.orValue(false)&&!s.?nameServer.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?nameServer.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `nameServer.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.service
-                - rule: "[oldSelf, self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||!(s.?nameServer.?auth.hasValue()?s.?nameServer.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||!(s.?nameServer.?auth.hasValue()?s.?nameServer.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.service
-                - rule: "[oldSelf, self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.grpc.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.remoting.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.remoting
-                - rule: "[oldSelf, self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.remoting
-                - rule: "[oldSelf, self].map(s, ((!(s.?dashboard.?service.?type.orValue('') in ['NodePort','LoadBalancer'])&&(!s.?dashboard.?ingress.hasValue()||s.?dashboard.?ingress.?tlsSecretName.hasValue()))||s.?dashboard.?publicUrl.orValue('').startsWith('https://')||s.?dashboard.?config.?httpsCertPath.hasValue()||s.?dashboard.?allowPlainHttp.orValue(false))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, ((!(s.?dashboard.?service.?type.orValue('') in ['NodePort','LoadBalancer'])&&(!s.?dashboard.?ingress.hasValue()||s.?dashboard.?ingress.?tlsSecretName.hasValue()))||s.?dashboard.?publicUrl.orValue('').startsWith('https://')||s.?dashboard.?config.?httpsCertPath.hasValue()||s.?dashboard.?allowPlainHttp.orValue(false))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could read passwords: set `ingress.tlsSecretName`, or a `publicUrl` with https if TLS ends before the pod, or `allowPlainHttp`"
                   reason: FieldValueForbidden
                   fieldPath: .dashboard
@@ -3867,43 +3876,43 @@ spec:
               message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
               reason: FieldValueForbidden
               fieldPath: .spec.site.primary
-            - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity((oldSelf.spec.?nameServer.?storage.?size.hasValue() ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.size
-            - rule: (has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.ephemeral)) == (has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.ephemeral)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: self.spec.?nameServer.?storage.?ephemeral.hasValue() == oldSelf.spec.?nameServer.?storage.?ephemeral.hasValue() || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.ephemeral
-            - rule: "((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.storageClassName)) ? self.spec.nameServer.storage.storageClassName : ' ') == ((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.storageClassName)) ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "(self.spec.?nameServer.?storage.?storageClassName.hasValue() ? self.spec.nameServer.storage.storageClassName : ' ') == (oldSelf.spec.?nameServer.?storage.?storageClassName.hasValue() ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity((oldSelf.spec.?controller.?storage.?size.hasValue() ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.size
-            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: self.spec.?controller.?storage.?ephemeral.hasValue() == oldSelf.spec.?controller.?storage.?ephemeral.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.ephemeral
-            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "(self.spec.?controller.?storage.?storageClassName.hasValue() ? self.spec.controller.storage.storageClassName : ' ') == (oldSelf.spec.?controller.?storage.?storageClassName.hasValue() ? oldSelf.spec.controller.storage.storageClassName : ' ') || (self.spec.?controller.?storage.?migrate.hasValue() ? self.spec.controller.storage.migrate : false) && self.spec.?controller.?storage.?storageClassName.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(((has(old.storage) && has(old.storage.size)) ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity((old.?storage.?size.hasValue() ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.storage) && has(set.storage.ephemeral)) == (has(old.storage) && has(old.storage.ephemeral))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?storage.?ephemeral.hasValue() == old.?storage.?ephemeral.hasValue()))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (((has(set.storage) && has(set.storage.storageClassName)) ? set.storage.storageClassName : ' ') == ((has(old.storage) && has(old.storage.storageClassName)) ? old.storage.storageClassName : ' '))) || ((has(set.storage) && has(set.storage.migrate)) ? set.storage.migrate : false) && (has(set.storage) && has(set.storage.storageClassName))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((set.?storage.?storageClassName.hasValue() ? set.storage.storageClassName : ' ') == (old.?storage.?storageClassName.hasValue() ? old.storage.storageClassName : ' '))) || (set.?storage.?migrate.hasValue() ? set.storage.migrate : false) && set.?storage.?storageClassName.hasValue()) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "in a set, `storage.storageClassName` was changed, but it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.groupPrefix)) ? ((has(old.groupPrefix)) ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!(has(old.groupPrefix)) || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?groupPrefix.hasValue() ? (old.?groupPrefix.hasValue() ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!old.?groupPrefix.hasValue() || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: in a set, `groupPrefix` was changed, but it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
@@ -3911,46 +3920,10 @@ spec:
               message: in a set, `election` was changed, but it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || ((has(set.replicas)) ? set.replicas : 1) == ((has(old.replicas)) ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || (set.?replicas.hasValue() ? set.replicas : 1) == (old.?replicas.hasValue() ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "in a set, `replicas` was changed, but it cannot change with `election: DLedger`"
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: has(self.status) || [self.spec].all(s, s.?auth.?enabled.hasValue())
-              message: "say whether the cluster has users: with true, clients must sign in; with false, whoever reaches it may send, read and delete everything"
-              reason: FieldValueForbidden
-              fieldPath: .spec.auth.enabled
-            - rule: has(self.status) || [self.spec].all(s, (!s.?external.hasValue()||s.?external.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.external
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||(((s.?nameServer.?auth.hasValue()?(s.?nameServer.?auth.?enabled.orValue(false)&&!s.?nameServer.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?nameServer.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required'])))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `nameServer.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.service
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||!(s.?nameServer.?auth.hasValue()?s.?nameServer.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.service
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required'])))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.grpc.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required'])))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.remoting.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, ((!(s.?dashboard.?service.?type.orValue('') in ['NodePort','LoadBalancer'])&&(!s.?dashboard.?ingress.hasValue()||s.?dashboard.?ingress.?tlsSecretName.hasValue()))||s.?dashboard.?publicUrl.orValue('').startsWith('https://')||s.?dashboard.?config.?httpsCertPath.hasValue()||s.?dashboard.?allowPlainHttp.orValue(false)))
-              message: "anybody on the way could read passwords: set `ingress.tlsSecretName`, or a `publicUrl` with https if TLS ends before the pod, or `allowPlainHttp`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.dashboard
           description: "A whole cluster: name servers, broker sets, and what belongs to them. The fields are those of gantrymq.io/v1, which describes them."
     - name: v1
       served: true
@@ -5211,42 +5184,6 @@ spec:
                   type: object
                   description: "The name servers: a NameServer of the name of the cluster."
                   x-kubernetes-validations:
-                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.bindAddress
-                    - rule: "!has(self.config) || !('listenPort' in self.config)"
-                      message: "listenPort is rendered from the spec: it is always 9876; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.listenPort
-                    - rule: "!has(self.config) || !('externalListenPort' in self.config)"
-                      message: "externalListenPort is rendered from the spec: use `external`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.externalListenPort
-                    - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
-                      message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.externalBrokerAddresses
-                    - rule: "!has(self.config) || !('managementPort' in self.config)"
-                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.managementPort
-                    - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
-                      message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.kvConfigPath
-                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.configStorePath
-                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.rocketmqHome
-                    - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
-                      message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.enableControllerInNamesrv
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                       message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                       reason: FieldValueForbidden
@@ -5371,12 +5308,48 @@ spec:
                       type: object
                       description: Options of the role's own file, by RocketMQ's names; values are text.
                       maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                           message: each key must be the name of an option
+                        - rule: "!has(self.bindAddress)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .bindAddress
+                        - rule: "!has(self.listenPort)"
+                          message: "leave it out: it is always 9876"
+                          reason: FieldValueForbidden
+                          fieldPath: .listenPort
+                        - rule: "!has(self.externalListenPort)"
+                          message: "leave it out: use `external`"
+                          reason: FieldValueForbidden
+                          fieldPath: .externalListenPort
+                        - rule: "!has(self.externalBrokerAddresses)"
+                          message: "leave it out: use `external`"
+                          reason: FieldValueForbidden
+                          fieldPath: .externalBrokerAddresses
+                        - rule: "!has(self.managementPort)"
+                          message: "leave it out: it is always 8090"
+                          reason: FieldValueForbidden
+                          fieldPath: .managementPort
+                        - rule: "!has(self.kvConfigPath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .kvConfigPath
+                        - rule: "!has(self.configStorePath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .configStorePath
+                        - rule: "!has(self.rocketmqHome)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .rocketmqHome
+                        - rule: "!has(self.enableControllerInNamesrv)"
+                          message: "leave it out: controllers are a component of their own"
+                          reason: FieldValueForbidden
+                          fieldPath: .enableControllerInNamesrv
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     tls:
                       type: object
                       description: Transport encryption. Its fields are described at NameServer.spec.tls.
@@ -5653,58 +5626,6 @@ spec:
                       message: expected a time from 400ms to 10m
                       reason: FieldValueForbidden
                       fieldPath: .heartbeatTimeout
-                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.bindAddress
-                    - rule: "!has(self.config) || !('managementPort' in self.config)"
-                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.managementPort
-                    - rule: "!has(self.config) || !('controllerType' in self.config)"
-                      message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerType
-                    - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
-                      message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerDLegerGroup
-                    - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
-                      message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerDLegerPeers
-                    - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
-                      message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerDLegerSelfId
-                    - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
-                      message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.jraftGroupId
-                    - rule: "!has(self.config) || !('jraftServerId' in self.config)"
-                      message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.jraftServerId
-                    - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
-                      message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.jraftInitConf
-                    - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
-                      message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.controllerStorePath
-                    - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                      message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.configStorePath
-                    - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                      message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.rocketmqHome
-                    - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                      message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.enableElectUncleanMaster
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                       message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                       reason: FieldValueForbidden
@@ -5809,12 +5730,64 @@ spec:
                       type: object
                       description: Options of the role's own file, by RocketMQ's names; values are text.
                       maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                           message: each key must be the name of an option
+                        - rule: "!has(self.bindAddress)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .bindAddress
+                        - rule: "!has(self.managementPort)"
+                          message: "leave it out: it is always 8090"
+                          reason: FieldValueForbidden
+                          fieldPath: .managementPort
+                        - rule: "!has(self.controllerType)"
+                          message: "leave it out: there is one kind of quorum"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerType
+                        - rule: "!has(self.controllerDLegerGroup)"
+                          message: "leave it out: the name of the object decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerDLegerGroup
+                        - rule: "!has(self.controllerDLegerPeers)"
+                          message: "leave it out: use `replicas`"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerDLegerPeers
+                        - rule: "!has(self.controllerDLegerSelfId)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerDLegerSelfId
+                        - rule: "!has(self.jraftGroupId)"
+                          message: "leave it out: the name of the object decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .jraftGroupId
+                        - rule: "!has(self.jraftServerId)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .jraftServerId
+                        - rule: "!has(self.jraftInitConf)"
+                          message: "leave it out: use `replicas`"
+                          reason: FieldValueForbidden
+                          fieldPath: .jraftInitConf
+                        - rule: "!has(self.controllerStorePath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .controllerStorePath
+                        - rule: "!has(self.configStorePath)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .configStorePath
+                        - rule: "!has(self.rocketmqHome)"
+                          message: "leave it out: it is on the volume of the pod"
+                          reason: FieldValueForbidden
+                          fieldPath: .rocketmqHome
+                        - rule: "!has(self.enableElectUncleanMaster)"
+                          message: "leave it out: use `uncleanElection` of the BrokerSet"
+                          reason: FieldValueForbidden
+                          fieldPath: .enableElectUncleanMaster
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     tls:
                       type: object
                       description: Transport encryption. Its fields are described at Controller.spec.tls.
@@ -6105,50 +6078,6 @@ spec:
                   type: object
                   description: "Proxies for gRPC clients and for clients outside of Kubernetes: a Proxy of the name of the cluster. Left out, there are none."
                   x-kubernetes-validations:
-                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.bindAddress
-                    - rule: "!has(self.config) || !('managementPort' in self.config)"
-                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.managementPort
-                    - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                      message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.namesrvAddr
-                    - rule: "!has(self.config) || !('proxyMode' in self.config)"
-                      message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.proxyMode
-                    - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
-                      message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.grpcServerPort
-                    - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
-                      message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.remotingListenPort
-                    - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
-                      message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.remotingAccessAddr
-                    - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
-                      message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.remotingAccessPort
-                    - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
-                      message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.tlsTestModeEnable
-                    - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
-                      message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.tlsCertPath
-                    - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
-                      message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
-                      reason: FieldValueForbidden
-                      fieldPath: .config.tlsKeyPath
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                       message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                       reason: FieldValueForbidden
@@ -6317,12 +6246,56 @@ spec:
                       type: object
                       description: Options of the role's own file, by RocketMQ's names; values are text.
                       maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
                       x-kubernetes-validations:
                         - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                           message: each key must be the name of an option
+                        - rule: "!has(self.bindAddress)"
+                          message: "leave it out: the pod decides it"
+                          reason: FieldValueForbidden
+                          fieldPath: .bindAddress
+                        - rule: "!has(self.managementPort)"
+                          message: "leave it out: it is always 8090"
+                          reason: FieldValueForbidden
+                          fieldPath: .managementPort
+                        - rule: "!has(self.namesrvAddr)"
+                          message: "leave it out: use `clusterRef` or `nameServers`"
+                          reason: FieldValueForbidden
+                          fieldPath: .namesrvAddr
+                        - rule: "!has(self.proxyMode)"
+                          message: "leave it out: brokers are a component of their own"
+                          reason: FieldValueForbidden
+                          fieldPath: .proxyMode
+                        - rule: "!has(self.grpcServerPort)"
+                          message: "leave it out: use `listeners.grpc.port`"
+                          reason: FieldValueForbidden
+                          fieldPath: .grpcServerPort
+                        - rule: "!has(self.remotingListenPort)"
+                          message: "leave it out: use `listeners.remoting.port`"
+                          reason: FieldValueForbidden
+                          fieldPath: .remotingListenPort
+                        - rule: "!has(self.remotingAccessAddr)"
+                          message: "leave it out: use `listeners.remoting.advertised`"
+                          reason: FieldValueForbidden
+                          fieldPath: .remotingAccessAddr
+                        - rule: "!has(self.remotingAccessPort)"
+                          message: "leave it out: use `listeners.remoting.advertised`"
+                          reason: FieldValueForbidden
+                          fieldPath: .remotingAccessPort
+                        - rule: "!has(self.tlsTestModeEnable)"
+                          message: "leave it out: use `tls`"
+                          reason: FieldValueForbidden
+                          fieldPath: .tlsTestModeEnable
+                        - rule: "!has(self.tlsCertPath)"
+                          message: "leave it out: use `tls`"
+                          reason: FieldValueForbidden
+                          fieldPath: .tlsCertPath
+                        - rule: "!has(self.tlsKeyPath)"
+                          message: "leave it out: use `tls`"
+                          reason: FieldValueForbidden
+                          fieldPath: .tlsKeyPath
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     tls:
                       type: object
                       description: Transport encryption. Its fields are described at Proxy.spec.tls.
@@ -6622,162 +6595,6 @@ spec:
                         message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
                         reason: FieldValueForbidden
                         fieldPath: .restore
-                      - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
-                        message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerClusterName
-                      - rule: "!has(self.config) || !('brokerName' in self.config)"
-                        message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerName
-                      - rule: "!has(self.config) || !('brokerId' in self.config)"
-                        message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerId
-                      - rule: "!has(self.config) || !('brokerRole' in self.config)"
-                        message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerRole
-                      - rule: "!has(self.config) || !('brokerIP1' in self.config)"
-                        message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerIP1
-                      - rule: "!has(self.config) || !('brokerIP2' in self.config)"
-                        message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerIP2
-                      - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                        message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.bindAddress
-                      - rule: "!has(self.config) || !('listenPort' in self.config)"
-                        message: "listenPort is rendered from the spec: it is always 10911; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.listenPort
-                      - rule: "!has(self.config) || !('managementPort' in self.config)"
-                        message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.managementPort
-                      - rule: "!has(self.config) || !('haListenPort' in self.config)"
-                        message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.haListenPort
-                      - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                        message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.namesrvAddr
-                      - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
-                        message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.fetchNamesrvAddrByAddressServer
-                      - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
-                        message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathRootDir
-                      - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
-                        message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathCommitLog
-                      - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
-                        message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathConsumeQueue
-                      - rule: "!has(self.config) || !('storePathIndex' in self.config)"
-                        message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storePathIndex
-                      - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
-                        message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.storeCheckpoint
-                      - rule: "!has(self.config) || !('abortFile' in self.config)"
-                        message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.abortFile
-                      - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
-                        message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerConfigPath
-                      - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                        message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.rocketmqHome
-                      - rule: "!has(self.config) || !('brokerPermission' in self.config)"
-                        message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.brokerPermission
-                      - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
-                        message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.enableControllerMode
-                      - rule: "!has(self.config) || !('controllerAddr' in self.config)"
-                        message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.controllerAddr
-                      - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
-                        message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.fetchControllerAddrByDnsLookup
-                      - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
-                        message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.haMasterAddress
-                      - rule: "!has(self.config) || !('totalReplicas' in self.config)"
-                        message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.totalReplicas
-                      - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
-                        message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.inSyncReplicas
-                      - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
-                        message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.minInSyncReplicas
-                      - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
-                        message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.allAckInSyncStateSet
-                      - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
-                        message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.enableAutoInSyncReplicas
-                      - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
-                        message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.siteGroupRemoved
-                      - rule: "!has(self.config) || !('siteName' in self.config)"
-                        message: "siteName is rendered from the spec: use `site`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.siteName
-                      - rule: "!has(self.config) || !('startAsStandby' in self.config)"
-                        message: "startAsStandby is rendered from the spec: use `site`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.startAsStandby
-                      - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
-                        message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.restoreEndpoint
-                      - rule: "!has(self.config) || !('flushDiskType' in self.config)"
-                        message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.flushDiskType
-                      - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
-                        message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.fileReservedTime
-                      - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
-                        message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.diskMaxUsedSpaceRatio
-                      - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
-                        message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.diskSpaceCleanForciblyRatio
-                      - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
-                        message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
-                        reason: FieldValueForbidden
-                        fieldPath: .config.diskSpaceWarningLevelRatio
                       - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                         message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                         reason: FieldValueForbidden
@@ -7208,12 +7025,168 @@ spec:
                         type: object
                         description: Options of the role's own file, by RocketMQ's names; values are text.
                         maxProperties: 100
-                        additionalProperties:
-                          type: string
-                          maxLength: 4096
                         x-kubernetes-validations:
                           - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                             message: each key must be the name of an option
+                          - rule: "!has(self.brokerClusterName)"
+                            message: "leave it out: use `clusterName`"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerClusterName
+                          - rule: "!has(self.brokerName)"
+                            message: "leave it out: use `groupPrefix`"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerName
+                          - rule: "!has(self.brokerId)"
+                            message: "leave it out: the controllers decide it"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerId
+                          - rule: "!has(self.brokerRole)"
+                            message: "leave it out: the controllers decide it"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerRole
+                          - rule: "!has(self.brokerIP1)"
+                            message: "leave it out: use `advertise`"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerIP1
+                          - rule: "!has(self.brokerIP2)"
+                            message: "leave it out: the pod decides it"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerIP2
+                          - rule: "!has(self.bindAddress)"
+                            message: "leave it out: the pod decides it"
+                            reason: FieldValueForbidden
+                            fieldPath: .bindAddress
+                          - rule: "!has(self.listenPort)"
+                            message: "leave it out: it is always 10911"
+                            reason: FieldValueForbidden
+                            fieldPath: .listenPort
+                          - rule: "!has(self.managementPort)"
+                            message: "leave it out: it is always 8090"
+                            reason: FieldValueForbidden
+                            fieldPath: .managementPort
+                          - rule: "!has(self.haListenPort)"
+                            message: "leave it out: it is always 10912"
+                            reason: FieldValueForbidden
+                            fieldPath: .haListenPort
+                          - rule: "!has(self.namesrvAddr)"
+                            message: "leave it out: use `nameServers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .namesrvAddr
+                          - rule: "!has(self.fetchNamesrvAddrByAddressServer)"
+                            message: "leave it out: use `nameServers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .fetchNamesrvAddrByAddressServer
+                          - rule: "!has(self.storePathRootDir)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathRootDir
+                          - rule: "!has(self.storePathCommitLog)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathCommitLog
+                          - rule: "!has(self.storePathConsumeQueue)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathConsumeQueue
+                          - rule: "!has(self.storePathIndex)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storePathIndex
+                          - rule: "!has(self.storeCheckpoint)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .storeCheckpoint
+                          - rule: "!has(self.abortFile)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .abortFile
+                          - rule: "!has(self.brokerConfigPath)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerConfigPath
+                          - rule: "!has(self.rocketmqHome)"
+                            message: "leave it out: it is on the volume of the pod"
+                            reason: FieldValueForbidden
+                            fieldPath: .rocketmqHome
+                          - rule: "!has(self.brokerPermission)"
+                            message: "leave it out: the operator uses it to drain a group"
+                            reason: FieldValueForbidden
+                            fieldPath: .brokerPermission
+                          - rule: "!has(self.enableControllerMode)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .enableControllerMode
+                          - rule: "!has(self.controllerAddr)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .controllerAddr
+                          - rule: "!has(self.fetchControllerAddrByDnsLookup)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .fetchControllerAddrByDnsLookup
+                          - rule: "!has(self.haMasterAddress)"
+                            message: "leave it out: use `controllers`"
+                            reason: FieldValueForbidden
+                            fieldPath: .haMasterAddress
+                          - rule: "!has(self.totalReplicas)"
+                            message: "leave it out: use `replicas`"
+                            reason: FieldValueForbidden
+                            fieldPath: .totalReplicas
+                          - rule: "!has(self.inSyncReplicas)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .inSyncReplicas
+                          - rule: "!has(self.minInSyncReplicas)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .minInSyncReplicas
+                          - rule: "!has(self.allAckInSyncStateSet)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .allAckInSyncStateSet
+                          - rule: "!has(self.enableAutoInSyncReplicas)"
+                            message: "leave it out: use `durability`"
+                            reason: FieldValueForbidden
+                            fieldPath: .enableAutoInSyncReplicas
+                          - rule: "!has(self.siteGroupRemoved)"
+                            message: "leave it out: the operator uses it to remove a group at both sites"
+                            reason: FieldValueForbidden
+                            fieldPath: .siteGroupRemoved
+                          - rule: "!has(self.siteName)"
+                            message: "leave it out: use `site`"
+                            reason: FieldValueForbidden
+                            fieldPath: .siteName
+                          - rule: "!has(self.startAsStandby)"
+                            message: "leave it out: use `site`"
+                            reason: FieldValueForbidden
+                            fieldPath: .startAsStandby
+                          - rule: "!has(self.restoreEndpoint)"
+                            message: "leave it out: use `restore`"
+                            reason: FieldValueForbidden
+                            fieldPath: .restoreEndpoint
+                          - rule: "!has(self.flushDiskType)"
+                            message: "leave it out: use `flush`"
+                            reason: FieldValueForbidden
+                            fieldPath: .flushDiskType
+                          - rule: "!has(self.fileReservedTime)"
+                            message: "leave it out: use `retentionHours`"
+                            reason: FieldValueForbidden
+                            fieldPath: .fileReservedTime
+                          - rule: "!has(self.diskMaxUsedSpaceRatio)"
+                            message: "leave it out: use `diskWatermarks.cleanAt`"
+                            reason: FieldValueForbidden
+                            fieldPath: .diskMaxUsedSpaceRatio
+                          - rule: "!has(self.diskSpaceCleanForciblyRatio)"
+                            message: "leave it out: use `diskWatermarks.forceCleanAt`"
+                            reason: FieldValueForbidden
+                            fieldPath: .diskSpaceCleanForciblyRatio
+                          - rule: "!has(self.diskSpaceWarningLevelRatio)"
+                            message: "leave it out: use `diskWatermarks.rejectAt`"
+                            reason: FieldValueForbidden
+                            fieldPath: .diskSpaceWarningLevelRatio
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
                       memory:
                         type: object
                         description: How memory is divided. Its fields are described at BrokerSet.spec.memory.
@@ -7733,39 +7706,48 @@ spec:
                   message: "it cannot change: this may be the manifest of the other site"
                   reason: FieldValueForbidden
                   fieldPath: .site.name
-                - rule: "[oldSelf, self].map(s, s.?auth.?enabled.hasValue()) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, s.?auth.?enabled.hasValue()) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "say whether the cluster has users: with true, clients must sign in; with false, whoever reaches it may send, read and delete everything"
                   reason: FieldValueForbidden
                   fieldPath: .auth.enabled
-                - rule: "[oldSelf, self].map(s, (!s.?external.hasValue()||s.?external.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!s.?external.hasValue()||s.?external.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .external
-                - rule: "[oldSelf, self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||(((s.?nameServer.?auth.hasValue()?(s.?nameServer.?auth.?enabled.orValue(false)&&!s.?nameServer.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?nameServer.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||(((s.?nameServer.?auth.hasValue()?(s.?nameServer.?auth.?enabled.orValue(false)&&!s.?nameServer.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?nameServer.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `nameServer.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.service
-                - rule: "[oldSelf, self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||!(s.?nameServer.?auth.hasValue()?s.?nameServer.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||!(s.?nameServer.?auth.hasValue()?s.?nameServer.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.service
-                - rule: "[oldSelf, self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.grpc.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required']))))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.remoting.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.remoting
-                - rule: "[oldSelf, self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .proxy.listeners.remoting
-                - rule: "[oldSelf, self].map(s, ((!(s.?dashboard.?service.?type.orValue('') in ['NodePort','LoadBalancer'])&&(!s.?dashboard.?ingress.hasValue()||s.?dashboard.?ingress.?tlsSecretName.hasValue()))||s.?dashboard.?publicUrl.orValue('').startsWith('https://')||s.?dashboard.?config.?httpsCertPath.hasValue()||s.?dashboard.?allowPlainHttp.orValue(false))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, ((!(s.?dashboard.?service.?type.orValue('') in ['NodePort','LoadBalancer'])&&(!s.?dashboard.?ingress.hasValue()||s.?dashboard.?ingress.?tlsSecretName.hasValue()))||s.?dashboard.?publicUrl.orValue('').startsWith('https://')||s.?dashboard.?config.?httpsCertPath.hasValue()||s.?dashboard.?allowPlainHttp.orValue(false))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could read passwords: set `ingress.tlsSecretName`, or a `publicUrl` with https if TLS ends before the pod, or `allowPlainHttp`"
                   reason: FieldValueForbidden
                   fieldPath: .dashboard
@@ -8181,43 +8163,43 @@ spec:
               message: "a cluster that exists would lose its messages as a standby: name this site, or create a new cluster with `site`"
               reason: FieldValueForbidden
               fieldPath: .spec.site.primary
-            - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity((oldSelf.spec.?nameServer.?storage.?size.hasValue() ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity((self.spec.?nameServer.?storage.?size.hasValue() ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.size
-            - rule: (has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.ephemeral)) == (has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.ephemeral)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: self.spec.?nameServer.?storage.?ephemeral.hasValue() == oldSelf.spec.?nameServer.?storage.?ephemeral.hasValue() || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.ephemeral
-            - rule: "((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.storageClassName)) ? self.spec.nameServer.storage.storageClassName : ' ') == ((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.storageClassName)) ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "(self.spec.?nameServer.?storage.?storageClassName.hasValue() ? self.spec.nameServer.storage.storageClassName : ' ') == (oldSelf.spec.?nameServer.?storage.?storageClassName.hasValue() ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity((oldSelf.spec.?controller.?storage.?size.hasValue() ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity((self.spec.?controller.?storage.?size.hasValue() ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.size
-            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: self.spec.?controller.?storage.?ephemeral.hasValue() == oldSelf.spec.?controller.?storage.?ephemeral.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.ephemeral
-            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "(self.spec.?controller.?storage.?storageClassName.hasValue() ? self.spec.controller.storage.storageClassName : ' ') == (oldSelf.spec.?controller.?storage.?storageClassName.hasValue() ? oldSelf.spec.controller.storage.storageClassName : ' ') || (self.spec.?controller.?storage.?migrate.hasValue() ? self.spec.controller.storage.migrate : false) && self.spec.?controller.?storage.?storageClassName.hasValue() || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(((has(old.storage) && has(old.storage.size)) ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity((old.?storage.?size.hasValue() ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity((set.?storage.?size.hasValue() ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.storage) && has(set.storage.ephemeral)) == (has(old.storage) && has(old.storage.ephemeral))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?storage.?ephemeral.hasValue() == old.?storage.?ephemeral.hasValue()))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (((has(set.storage) && has(set.storage.storageClassName)) ? set.storage.storageClassName : ' ') == ((has(old.storage) && has(old.storage.storageClassName)) ? old.storage.storageClassName : ' '))) || ((has(set.storage) && has(set.storage.migrate)) ? set.storage.migrate : false) && (has(set.storage) && has(set.storage.storageClassName))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((set.?storage.?storageClassName.hasValue() ? set.storage.storageClassName : ' ') == (old.?storage.?storageClassName.hasValue() ? old.storage.storageClassName : ' '))) || (set.?storage.?migrate.hasValue() ? set.storage.migrate : false) && set.?storage.?storageClassName.hasValue()) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "in a set, `storage.storageClassName` was changed, but it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.groupPrefix)) ? ((has(old.groupPrefix)) ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!(has(old.groupPrefix)) || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (set.?groupPrefix.hasValue() ? (old.?groupPrefix.hasValue() ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!old.?groupPrefix.hasValue() || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: in a set, `groupPrefix` was changed, but it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
@@ -8225,46 +8207,10 @@ spec:
               message: in a set, `election` was changed, but it cannot change
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || ((has(set.replicas)) ? set.replicas : 1) == ((has(old.replicas)) ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || (set.?replicas.hasValue() ? set.replicas : 1) == (old.?replicas.hasValue() ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "in a set, `replicas` was changed, but it cannot change with `election: DLedger`"
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets
-            - rule: has(self.status) || [self.spec].all(s, s.?auth.?enabled.hasValue())
-              message: "say whether the cluster has users: with true, clients must sign in; with false, whoever reaches it may send, read and delete everything"
-              reason: FieldValueForbidden
-              fieldPath: .spec.auth.enabled
-            - rule: has(self.status) || [self.spec].all(s, (!s.?external.hasValue()||s.?external.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.external
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||(((s.?nameServer.?auth.hasValue()?(s.?nameServer.?auth.?enabled.orValue(false)&&!s.?nameServer.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?nameServer.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required'])))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `nameServer.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.service
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?nameServer.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?nameServer.?allowUnauthenticated.orValue(false)||!(s.?nameServer.?auth.hasValue()?s.?nameServer.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?nameServer.?tls.hasValue()?(s.?nameServer.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.nameServer.service
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required'])))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.grpc.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?proxy.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?grpc.?route.hasValue())||s.?proxy.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?proxy.?auth.hasValue()?(s.?proxy.?auth.?enabled.orValue(false)&&!s.?proxy.?auth.?logOnly.orValue(false)):(s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false)))&&(s.?proxy.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?clientAuth.orValue('') in ['Required']):(s.?tls.?clientAuth.orValue('') in ['Required'])))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `proxy.listeners.remoting.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?proxy.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?proxy.?listeners.?remoting.?route.hasValue())&&s.?proxy.?listeners.?remoting.?enabled.orValue(true))||s.?proxy.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!(s.?proxy.?auth.hasValue()?s.?proxy.?auth.?enabled.orValue(false):s.?auth.?enabled.orValue(false))||(s.?proxy.?tls.hasValue()?(s.?proxy.?tls.?mode.orValue('') in ['Permissive','Enforcing']):(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.proxy.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, ((!(s.?dashboard.?service.?type.orValue('') in ['NodePort','LoadBalancer'])&&(!s.?dashboard.?ingress.hasValue()||s.?dashboard.?ingress.?tlsSecretName.hasValue()))||s.?dashboard.?publicUrl.orValue('').startsWith('https://')||s.?dashboard.?config.?httpsCertPath.hasValue()||s.?dashboard.?allowPlainHttp.orValue(false)))
-              message: "anybody on the way could read passwords: set `ingress.tlsSecretName`, or a `publicUrl` with https if TLS ends before the pod, or `allowPlainHttp`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.dashboard
 ---
 # Made by `npm run generate` from manifest/kinds: change that.
 apiVersion: apiextensions.k8s.io/v1
@@ -8466,6 +8412,42 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 9876"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.externalListenPort)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalListenPort
+                    - rule: "!has(self.externalBrokerAddresses)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalBrokerAddresses
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.kvConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .kvConfigPath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableControllerInNamesrv)"
+                      message: "leave it out: controllers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerInNamesrv
                 tls:
                   type: object
                   default: {}
@@ -8774,42 +8756,6 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               x-kubernetes-list-type: atomic
               x-kubernetes-validations:
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 9876; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('externalListenPort' in self.config)"
-                  message: "externalListenPort is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalListenPort
-                - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
-                  message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalBrokerAddresses
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
-                  message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.kvConfigPath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
-                  message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerInNamesrv
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -8838,11 +8784,13 @@ spec:
                   message: it cannot change without moving the data
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .service
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .service
@@ -9017,14 +8965,6 @@ spec:
               message: a volume can only grow, or go back to `status.volumeFloor`
               reason: FieldValueForbidden
               fieldPath: .spec.storage.size
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
           description: "Name servers: where clients learn which broker has which topic. The fields are those of gantrymq.io/v1, which describes them."
     - name: v1
       served: true
@@ -9235,6 +9175,42 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 9876"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.externalListenPort)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalListenPort
+                    - rule: "!has(self.externalBrokerAddresses)"
+                      message: "leave it out: use `external`"
+                      reason: FieldValueForbidden
+                      fieldPath: .externalBrokerAddresses
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.kvConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .kvConfigPath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableControllerInNamesrv)"
+                      message: "leave it out: controllers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerInNamesrv
                 tls:
                   type: object
                   description: Transport encryption.
@@ -9610,42 +9586,6 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               x-kubernetes-list-type: atomic
               x-kubernetes-validations:
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 9876; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('externalListenPort' in self.config)"
-                  message: "externalListenPort is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalListenPort
-                - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
-                  message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.externalBrokerAddresses
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('kvConfigPath' in self.config)"
-                  message: "kvConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.kvConfigPath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableControllerInNamesrv' in self.config)"
-                  message: "enableControllerInNamesrv is rendered from the spec: controllers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerInNamesrv
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -9674,11 +9614,13 @@ spec:
                   message: it cannot change without moving the data
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .service
-                - rule: "[oldSelf, self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .service
@@ -9889,14 +9831,6 @@ spec:
               message: a volume can only grow, or go back to `status.volumeFloor`
               reason: FieldValueForbidden
               fieldPath: .spec.storage.size
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
-            - rule: has(self.status) || [self.spec].all(s, (!(s.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.service
 ---
 # Made by `npm run generate` from manifest/kinds: change that.
 apiVersion: apiextensions.k8s.io/v1
@@ -10073,6 +10007,58 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.controllerType)"
+                      message: "leave it out: there is one kind of quorum"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerType
+                    - rule: "!has(self.controllerDLegerGroup)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerGroup
+                    - rule: "!has(self.controllerDLegerPeers)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerPeers
+                    - rule: "!has(self.controllerDLegerSelfId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerSelfId
+                    - rule: "!has(self.jraftGroupId)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftGroupId
+                    - rule: "!has(self.jraftServerId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftServerId
+                    - rule: "!has(self.jraftInitConf)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftInitConf
+                    - rule: "!has(self.controllerStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerStorePath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableElectUncleanMaster)"
+                      message: "leave it out: use `uncleanElection` of the BrokerSet"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableElectUncleanMaster
                 tls:
                   type: object
                   default: {}
@@ -10404,58 +10390,6 @@ spec:
                   message: expected a time from 400ms to 10m
                   reason: FieldValueForbidden
                   fieldPath: .heartbeatTimeout
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('controllerType' in self.config)"
-                  message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerType
-                - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
-                  message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerGroup
-                - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
-                  message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerPeers
-                - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
-                  message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerSelfId
-                - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
-                  message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftGroupId
-                - rule: "!has(self.config) || !('jraftServerId' in self.config)"
-                  message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftServerId
-                - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
-                  message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftInitConf
-                - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
-                  message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerStorePath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableElectUncleanMaster
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -10859,6 +10793,58 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.controllerType)"
+                      message: "leave it out: there is one kind of quorum"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerType
+                    - rule: "!has(self.controllerDLegerGroup)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerGroup
+                    - rule: "!has(self.controllerDLegerPeers)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerPeers
+                    - rule: "!has(self.controllerDLegerSelfId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerDLegerSelfId
+                    - rule: "!has(self.jraftGroupId)"
+                      message: "leave it out: the name of the object decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftGroupId
+                    - rule: "!has(self.jraftServerId)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftServerId
+                    - rule: "!has(self.jraftInitConf)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .jraftInitConf
+                    - rule: "!has(self.controllerStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerStorePath
+                    - rule: "!has(self.configStorePath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .configStorePath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.enableElectUncleanMaster)"
+                      message: "leave it out: use `uncleanElection` of the BrokerSet"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableElectUncleanMaster
                 tls:
                   type: object
                   description: Transport encryption.
@@ -11262,58 +11248,6 @@ spec:
                   message: expected a time from 400ms to 10m
                   reason: FieldValueForbidden
                   fieldPath: .heartbeatTimeout
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('controllerType' in self.config)"
-                  message: "controllerType is rendered from the spec: there is one kind of quorum; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerType
-                - rule: "!has(self.config) || !('controllerDLegerGroup' in self.config)"
-                  message: "controllerDLegerGroup is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerGroup
-                - rule: "!has(self.config) || !('controllerDLegerPeers' in self.config)"
-                  message: "controllerDLegerPeers is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerPeers
-                - rule: "!has(self.config) || !('controllerDLegerSelfId' in self.config)"
-                  message: "controllerDLegerSelfId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerDLegerSelfId
-                - rule: "!has(self.config) || !('jraftGroupId' in self.config)"
-                  message: "jraftGroupId is rendered from the spec: the name of the object decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftGroupId
-                - rule: "!has(self.config) || !('jraftServerId' in self.config)"
-                  message: "jraftServerId is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftServerId
-                - rule: "!has(self.config) || !('jraftInitConf' in self.config)"
-                  message: "jraftInitConf is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.jraftInitConf
-                - rule: "!has(self.config) || !('controllerStorePath' in self.config)"
-                  message: "controllerStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerStorePath
-                - rule: "!has(self.config) || !('configStorePath' in self.config)"
-                  message: "configStorePath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.configStorePath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableElectUncleanMaster
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -12207,6 +12141,162 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.brokerClusterName)"
+                      message: "leave it out: use `clusterName`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerClusterName
+                    - rule: "!has(self.brokerName)"
+                      message: "leave it out: use `groupPrefix`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerName
+                    - rule: "!has(self.brokerId)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerId
+                    - rule: "!has(self.brokerRole)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerRole
+                    - rule: "!has(self.brokerIP1)"
+                      message: "leave it out: use `advertise`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP1
+                    - rule: "!has(self.brokerIP2)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP2
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 10911"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.haListenPort)"
+                      message: "leave it out: it is always 10912"
+                      reason: FieldValueForbidden
+                      fieldPath: .haListenPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.fetchNamesrvAddrByAddressServer)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchNamesrvAddrByAddressServer
+                    - rule: "!has(self.storePathRootDir)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathRootDir
+                    - rule: "!has(self.storePathCommitLog)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathCommitLog
+                    - rule: "!has(self.storePathConsumeQueue)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathConsumeQueue
+                    - rule: "!has(self.storePathIndex)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathIndex
+                    - rule: "!has(self.storeCheckpoint)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storeCheckpoint
+                    - rule: "!has(self.abortFile)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .abortFile
+                    - rule: "!has(self.brokerConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerConfigPath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.brokerPermission)"
+                      message: "leave it out: the operator uses it to drain a group"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerPermission
+                    - rule: "!has(self.enableControllerMode)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerMode
+                    - rule: "!has(self.controllerAddr)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerAddr
+                    - rule: "!has(self.fetchControllerAddrByDnsLookup)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchControllerAddrByDnsLookup
+                    - rule: "!has(self.haMasterAddress)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .haMasterAddress
+                    - rule: "!has(self.totalReplicas)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .totalReplicas
+                    - rule: "!has(self.inSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .inSyncReplicas
+                    - rule: "!has(self.minInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .minInSyncReplicas
+                    - rule: "!has(self.allAckInSyncStateSet)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .allAckInSyncStateSet
+                    - rule: "!has(self.enableAutoInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableAutoInSyncReplicas
+                    - rule: "!has(self.siteGroupRemoved)"
+                      message: "leave it out: the operator uses it to remove a group at both sites"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteGroupRemoved
+                    - rule: "!has(self.siteName)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteName
+                    - rule: "!has(self.startAsStandby)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .startAsStandby
+                    - rule: "!has(self.restoreEndpoint)"
+                      message: "leave it out: use `restore`"
+                      reason: FieldValueForbidden
+                      fieldPath: .restoreEndpoint
+                    - rule: "!has(self.flushDiskType)"
+                      message: "leave it out: use `flush`"
+                      reason: FieldValueForbidden
+                      fieldPath: .flushDiskType
+                    - rule: "!has(self.fileReservedTime)"
+                      message: "leave it out: use `retentionHours`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fileReservedTime
+                    - rule: "!has(self.diskMaxUsedSpaceRatio)"
+                      message: "leave it out: use `diskWatermarks.cleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskMaxUsedSpaceRatio
+                    - rule: "!has(self.diskSpaceCleanForciblyRatio)"
+                      message: "leave it out: use `diskWatermarks.forceCleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceCleanForciblyRatio
+                    - rule: "!has(self.diskSpaceWarningLevelRatio)"
+                      message: "leave it out: use `diskWatermarks.rejectAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceWarningLevelRatio
                 memory:
                   type: object
                   default: {}
@@ -12715,162 +12805,6 @@ spec:
                   message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
-                  message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerClusterName
-                - rule: "!has(self.config) || !('brokerName' in self.config)"
-                  message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerName
-                - rule: "!has(self.config) || !('brokerId' in self.config)"
-                  message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerId
-                - rule: "!has(self.config) || !('brokerRole' in self.config)"
-                  message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerRole
-                - rule: "!has(self.config) || !('brokerIP1' in self.config)"
-                  message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP1
-                - rule: "!has(self.config) || !('brokerIP2' in self.config)"
-                  message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP2
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 10911; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('haListenPort' in self.config)"
-                  message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haListenPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
-                  message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchNamesrvAddrByAddressServer
-                - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
-                  message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathRootDir
-                - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
-                  message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathCommitLog
-                - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
-                  message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathConsumeQueue
-                - rule: "!has(self.config) || !('storePathIndex' in self.config)"
-                  message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathIndex
-                - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
-                  message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storeCheckpoint
-                - rule: "!has(self.config) || !('abortFile' in self.config)"
-                  message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.abortFile
-                - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
-                  message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerConfigPath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('brokerPermission' in self.config)"
-                  message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerPermission
-                - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
-                  message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerMode
-                - rule: "!has(self.config) || !('controllerAddr' in self.config)"
-                  message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerAddr
-                - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
-                  message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchControllerAddrByDnsLookup
-                - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
-                  message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haMasterAddress
-                - rule: "!has(self.config) || !('totalReplicas' in self.config)"
-                  message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.totalReplicas
-                - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
-                  message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.inSyncReplicas
-                - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
-                  message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.minInSyncReplicas
-                - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
-                  message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.allAckInSyncStateSet
-                - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
-                  message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableAutoInSyncReplicas
-                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
-                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteGroupRemoved
-                - rule: "!has(self.config) || !('siteName' in self.config)"
-                  message: "siteName is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteName
-                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
-                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.startAsStandby
-                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
-                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.restoreEndpoint
-                - rule: "!has(self.config) || !('flushDiskType' in self.config)"
-                  message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.flushDiskType
-                - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
-                  message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fileReservedTime
-                - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
-                  message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskMaxUsedSpaceRatio
-                - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
-                  message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceCleanForciblyRatio
-                - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
-                  message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceWarningLevelRatio
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -14217,6 +14151,162 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.brokerClusterName)"
+                      message: "leave it out: use `clusterName`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerClusterName
+                    - rule: "!has(self.brokerName)"
+                      message: "leave it out: use `groupPrefix`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerName
+                    - rule: "!has(self.brokerId)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerId
+                    - rule: "!has(self.brokerRole)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerRole
+                    - rule: "!has(self.brokerIP1)"
+                      message: "leave it out: use `advertise`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP1
+                    - rule: "!has(self.brokerIP2)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP2
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 10911"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.haListenPort)"
+                      message: "leave it out: it is always 10912"
+                      reason: FieldValueForbidden
+                      fieldPath: .haListenPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.fetchNamesrvAddrByAddressServer)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchNamesrvAddrByAddressServer
+                    - rule: "!has(self.storePathRootDir)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathRootDir
+                    - rule: "!has(self.storePathCommitLog)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathCommitLog
+                    - rule: "!has(self.storePathConsumeQueue)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathConsumeQueue
+                    - rule: "!has(self.storePathIndex)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathIndex
+                    - rule: "!has(self.storeCheckpoint)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storeCheckpoint
+                    - rule: "!has(self.abortFile)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .abortFile
+                    - rule: "!has(self.brokerConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerConfigPath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.brokerPermission)"
+                      message: "leave it out: the operator uses it to drain a group"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerPermission
+                    - rule: "!has(self.enableControllerMode)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerMode
+                    - rule: "!has(self.controllerAddr)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerAddr
+                    - rule: "!has(self.fetchControllerAddrByDnsLookup)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchControllerAddrByDnsLookup
+                    - rule: "!has(self.haMasterAddress)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .haMasterAddress
+                    - rule: "!has(self.totalReplicas)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .totalReplicas
+                    - rule: "!has(self.inSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .inSyncReplicas
+                    - rule: "!has(self.minInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .minInSyncReplicas
+                    - rule: "!has(self.allAckInSyncStateSet)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .allAckInSyncStateSet
+                    - rule: "!has(self.enableAutoInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableAutoInSyncReplicas
+                    - rule: "!has(self.siteGroupRemoved)"
+                      message: "leave it out: the operator uses it to remove a group at both sites"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteGroupRemoved
+                    - rule: "!has(self.siteName)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteName
+                    - rule: "!has(self.startAsStandby)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .startAsStandby
+                    - rule: "!has(self.restoreEndpoint)"
+                      message: "leave it out: use `restore`"
+                      reason: FieldValueForbidden
+                      fieldPath: .restoreEndpoint
+                    - rule: "!has(self.flushDiskType)"
+                      message: "leave it out: use `flush`"
+                      reason: FieldValueForbidden
+                      fieldPath: .flushDiskType
+                    - rule: "!has(self.fileReservedTime)"
+                      message: "leave it out: use `retentionHours`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fileReservedTime
+                    - rule: "!has(self.diskMaxUsedSpaceRatio)"
+                      message: "leave it out: use `diskWatermarks.cleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskMaxUsedSpaceRatio
+                    - rule: "!has(self.diskSpaceCleanForciblyRatio)"
+                      message: "leave it out: use `diskWatermarks.forceCleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceCleanForciblyRatio
+                    - rule: "!has(self.diskSpaceWarningLevelRatio)"
+                      message: "leave it out: use `diskWatermarks.rejectAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceWarningLevelRatio
                 memory:
                   type: object
                   description: How memory is divided.
@@ -14825,162 +14915,6 @@ spec:
                   message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
-                  message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerClusterName
-                - rule: "!has(self.config) || !('brokerName' in self.config)"
-                  message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerName
-                - rule: "!has(self.config) || !('brokerId' in self.config)"
-                  message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerId
-                - rule: "!has(self.config) || !('brokerRole' in self.config)"
-                  message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerRole
-                - rule: "!has(self.config) || !('brokerIP1' in self.config)"
-                  message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP1
-                - rule: "!has(self.config) || !('brokerIP2' in self.config)"
-                  message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP2
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 10911; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('haListenPort' in self.config)"
-                  message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haListenPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
-                  message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchNamesrvAddrByAddressServer
-                - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
-                  message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathRootDir
-                - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
-                  message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathCommitLog
-                - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
-                  message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathConsumeQueue
-                - rule: "!has(self.config) || !('storePathIndex' in self.config)"
-                  message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathIndex
-                - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
-                  message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storeCheckpoint
-                - rule: "!has(self.config) || !('abortFile' in self.config)"
-                  message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.abortFile
-                - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
-                  message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerConfigPath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('brokerPermission' in self.config)"
-                  message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerPermission
-                - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
-                  message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerMode
-                - rule: "!has(self.config) || !('controllerAddr' in self.config)"
-                  message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerAddr
-                - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
-                  message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchControllerAddrByDnsLookup
-                - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
-                  message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haMasterAddress
-                - rule: "!has(self.config) || !('totalReplicas' in self.config)"
-                  message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.totalReplicas
-                - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
-                  message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.inSyncReplicas
-                - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
-                  message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.minInSyncReplicas
-                - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
-                  message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.allAckInSyncStateSet
-                - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
-                  message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableAutoInSyncReplicas
-                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
-                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteGroupRemoved
-                - rule: "!has(self.config) || !('siteName' in self.config)"
-                  message: "siteName is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteName
-                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
-                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.startAsStandby
-                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
-                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.restoreEndpoint
-                - rule: "!has(self.config) || !('flushDiskType' in self.config)"
-                  message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.flushDiskType
-                - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
-                  message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fileReservedTime
-                - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
-                  message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskMaxUsedSpaceRatio
-                - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
-                  message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceCleanForciblyRatio
-                - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
-                  message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceWarningLevelRatio
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -15972,6 +15906,50 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `clusterRef` or `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.proxyMode)"
+                      message: "leave it out: brokers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .proxyMode
+                    - rule: "!has(self.grpcServerPort)"
+                      message: "leave it out: use `listeners.grpc.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .grpcServerPort
+                    - rule: "!has(self.remotingListenPort)"
+                      message: "leave it out: use `listeners.remoting.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingListenPort
+                    - rule: "!has(self.remotingAccessAddr)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessAddr
+                    - rule: "!has(self.remotingAccessPort)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessPort
+                    - rule: "!has(self.tlsTestModeEnable)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsTestModeEnable
+                    - rule: "!has(self.tlsCertPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsCertPath
+                    - rule: "!has(self.tlsKeyPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsKeyPath
                 tls:
                   type: object
                   default: {}
@@ -16387,50 +16365,6 @@ spec:
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('proxyMode' in self.config)"
-                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.proxyMode
-                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
-                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.grpcServerPort
-                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
-                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingListenPort
-                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
-                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessAddr
-                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
-                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessPort
-                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
-                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsTestModeEnable
-                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
-                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsCertPath
-                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
-                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsKeyPath
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -16439,19 +16373,23 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
@@ -16585,23 +16523,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
           description: "Proxies: where gRPC clients and clients outside of Kubernetes connect. The fields are those of gantrymq.io/v1, which describes them."
     - name: v1
       served: true
@@ -16883,6 +16804,50 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `clusterRef` or `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.proxyMode)"
+                      message: "leave it out: brokers are a component of their own"
+                      reason: FieldValueForbidden
+                      fieldPath: .proxyMode
+                    - rule: "!has(self.grpcServerPort)"
+                      message: "leave it out: use `listeners.grpc.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .grpcServerPort
+                    - rule: "!has(self.remotingListenPort)"
+                      message: "leave it out: use `listeners.remoting.port`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingListenPort
+                    - rule: "!has(self.remotingAccessAddr)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessAddr
+                    - rule: "!has(self.remotingAccessPort)"
+                      message: "leave it out: use `listeners.remoting.advertised`"
+                      reason: FieldValueForbidden
+                      fieldPath: .remotingAccessPort
+                    - rule: "!has(self.tlsTestModeEnable)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsTestModeEnable
+                    - rule: "!has(self.tlsCertPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsCertPath
+                    - rule: "!has(self.tlsKeyPath)"
+                      message: "leave it out: use `tls`"
+                      reason: FieldValueForbidden
+                      fieldPath: .tlsKeyPath
                 tls:
                   type: object
                   description: Transport encryption.
@@ -17379,50 +17344,6 @@ spec:
                   message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('proxyMode' in self.config)"
-                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.proxyMode
-                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
-                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.grpcServerPort
-                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
-                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingListenPort
-                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
-                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessAddr
-                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
-                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.remotingAccessPort
-                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
-                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsTestModeEnable
-                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
-                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsCertPath
-                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
-                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.tlsKeyPath
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -17431,19 +17352,23 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.grpc
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required'])))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
-                - rule: "[oldSelf, self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [true, false]"
+                - rule: "[oldSelf.orValue(self), self].map(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing']))) != [oldSelf.hasValue(), false]"
+                  optionalOldSelf: true
                   message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
                   reason: FieldValueForbidden
                   fieldPath: .listeners.remoting
@@ -17604,23 +17529,6 @@ spec:
                     - spec
               default:
                 observedGeneration: -1
-          x-kubernetes-validations:
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.grpc.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!((s.?listeners.?grpc.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?grpc.?route.hasValue())||s.?listeners.?grpc.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.grpc
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||(((s.?auth.?enabled.orValue(false)&&!s.?auth.?logOnly.orValue(false))&&(s.?config.?accessLogOnly.orValue('') in ['','false']))||(s.?tls.?clientAuth.orValue('') in ['Required']))))
-              message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, or `tls.clientAuth: Required`, or `listeners.remoting.allowUnauthenticated`"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
-            - rule: has(self.status) || [self.spec].all(s, (!(((s.?listeners.?remoting.?service.?type.orValue('') in ['NodePort','LoadBalancer'])||s.?listeners.?remoting.?route.hasValue())&&s.?listeners.?remoting.?enabled.orValue(true))||s.?listeners.?remoting.?allowUnauthenticated.orValue(false)||!s.?auth.?enabled.orValue(false)||(s.?tls.?mode.orValue('') in ['Permissive','Enforcing'])))
-              message: "anybody on the way could record a signed request and send it again: set `tls.mode` to Enforcing, or to Permissive if TLS ends before the pods"
-              reason: FieldValueForbidden
-              fieldPath: .spec.listeners.remoting
 ---
 # Made by `npm run generate` from manifest/kinds: change that.
 apiVersion: apiextensions.k8s.io/v1

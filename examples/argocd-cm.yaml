@@ -8,10 +8,6 @@ data:
     gantrymq.io/*:
       health.lua: |
         local status = obj.status or {}
-        if status.observedGeneration ~= obj.metadata.generation then
-          return { status = "Progressing", message = "the operator has not seen it yet" }
-        end
-
         local conditions = {}
         for _, condition in ipairs(status.conditions or {}) do
           conditions[condition.type] = condition
@@ -21,6 +17,11 @@ data:
           if condition ~= nil and condition.status == "True" then
             return { status = health, message = condition.message }
           end
+        end
+
+        if status.observedGeneration ~= obj.metadata.generation then
+          return found("ChangeHeld", "Degraded")
+            or { status = "Progressing", message = "the operator has not seen it yet" }
         end
 
         local ready = conditions.Ready or {}

@@ -71,8 +71,9 @@ export {
 export { type Tenant, tenantName, tenantPrefixes } from './kinds/tenant.ts';
 export { TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from './kinds/topic.ts';
 export { findTokenSubject, hasPassword, type User, userName } from './kinds/user.ts';
+export { LOSING_KEYS } from './losses/config-keys.ts';
 export type { Loss } from './losses/decision.ts';
-export { findLosses, losingFieldsOf } from './losses/losses.ts';
+export { decisions, findLosses, losingFieldsOf, losingPathsOf } from './losses/losses.ts';
 export {
   BROKER_FILE,
   brokerAccount,
@@ -181,7 +182,7 @@ export {
   secretsOf,
 } from './role-files/security.ts';
 export { tierProperties } from './role-files/tiering.ts';
-export { admissionRules, brokenAdmissions } from './schema/admission.ts';
+export { admissionRule, brokenAdmissions } from './schema/admission.ts';
 export { check, withDefaults } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { crds } from './crds.ts';
 
-/** `kubectl apply` stores a copy in an annotation. All annotations may have 256 KiB together. */
-const BYTES_MAX = 254 * 1024;
+/** `kubectl apply` stores a copy in an annotation, which may have 256 KiB. The rest is for later fields. */
+const BYTES_MAX = 230 * 1024;
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -9,7 +9,7 @@ import { formatYaml } from '../config/yaml/mod.ts';
 import {
   API_VERSION,
   API_VERSIONS,
-  admissionRules,
+  admissionRule,
   type Definition,
   definitions,
   type KindName,
@@ -22,6 +22,7 @@ import type { Source } from './architecture.ts';
 type Json = Readonly<Record<string, unknown>>;
 
 const GROUP = 'gantrymq.io';
+const RULES = 'x-kubernetes-validations';
 const NOTICE = '# Made by `npm run generate` from manifest/kinds: change that.\n';
 
 /** Every file of `crds/`. */
@@ -93,7 +94,7 @@ function objectSchema(kind: KindName, doc: string): Json {
   const { schema, status, rules, transitions, admissions } = kinds[kind];
   const { spec, metadata } = propertiesOf(schema);
   const { name } = propertiesOf(metadata);
-  const all = [...rules, ...transitions, ...admissions.flatMap(admissionRules)];
+  const all: StatedRule[] = [...rules, ...transitions, ...admissions.map(admissionRule)];
   const atRoot = all.filter(({ at }) => at === 'root');
   const inSpec = all.filter(({ at }) => at !== 'root');
   return {
@@ -160,15 +161,29 @@ function withChildRules(
 }
 
 function withRules(schema: Json, rules: readonly StatedRule[], base: string): Json {
-  return { ...schema, ...validations(rules, base) };
+  const ofKeys = rules.filter(({ at }) => at === 'config');
+  const others = validations(
+    rules.filter(({ at }) => at !== 'config'),
+    base,
+  );
+  if (ofKeys.length === 0) return { ...schema, ...others };
+  const properties = propertiesOf(schema);
+  const config = record(properties['config']);
+  const all = [config, validations(ofKeys, `${base}.config`)].flatMap((one) => one[RULES] ?? []);
+  return {
+    ...schema,
+    properties: { ...properties, config: { ...config, [RULES]: all } },
+    ...others,
+  };
 }
 
 /** `base` is the path of the schema that gets the rules. */
 function validations(rules: readonly StatedRule[], base: string): Json {
   if (rules.length === 0) return {};
   return {
-    'x-kubernetes-validations': rules.map(({ path, cel, message, stated }) => ({
+    [RULES]: rules.map(({ path, cel, message, stated, optionalOldSelf }) => ({
       rule: cel,
+      ...(optionalOldSelf && { optionalOldSelf }),
       message: stated ?? message,
       // With the default reason, the server would also print the type of the refused value.
       reason: 'FieldValueForbidden',
@@ -195,7 +210,7 @@ const SHARED = [
   'x-kubernetes-preserve-unknown-fields',
   'x-kubernetes-list-type',
   'x-kubernetes-list-map-keys',
-  'x-kubernetes-validations',
+  RULES,
 ];
 
 /** Reduces `schema` to what a structural schema may contain. */
@@ -233,7 +248,7 @@ function blockOf(given: Json): Json {
   };
 }
 
-function mapOf({ additionalProperties, propertyNames }: Json): Json {
+function mapOf({ additionalProperties, propertyNames, [RULES]: rules = [] }: Json): Json {
   if (typeof additionalProperties !== 'object') return {};
   const { pattern, maxLength, expected } = record(propertyNames);
   return {
@@ -241,11 +256,12 @@ function mapOf({ additionalProperties, propertyNames }: Json): Json {
     ...(typeof pattern !== 'string'
       ? {}
       : {
-          'x-kubernetes-validations': [
+          [RULES]: [
             {
               rule: `self.all(key, size(key) <= ${Number(maxLength)} && key.matches('${pattern}'))`,
               message: `each key must be ${String(expected)}`,
             },
+            ...(rules as readonly Json[]),
           ],
         }),
   };

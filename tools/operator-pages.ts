@@ -2,7 +2,15 @@
  * The reference pages of the operator: one for each kind with all its fields, and one with all the
  * words it uses in conditions, events, annotations and labels.
  */
-import { definitions, type KindName, kinds, vocabulary } from '../manifest/mod.ts';
+import {
+  decisions,
+  definitions,
+  type KindName,
+  kinds,
+  LOSING_KEYS,
+  losingPathsOf,
+  vocabulary,
+} from '../manifest/mod.ts';
 import type { Source } from './architecture.ts';
 import { code, table } from './markdown.ts';
 import { page } from './reference.ts';
@@ -32,6 +40,7 @@ function kindPage(kind: KindName): string {
     ...(transitions.length === 0
       ? []
       : ['', '## What cannot change', '', ...ruleTable(transitions)]),
+    ...lossesSection(kind),
     ...(unimplemented.length === 0
       ? []
       : ['', '## Refused fields', '', ...unimplementedTable(unimplemented)]),
@@ -130,6 +139,22 @@ interface Told {
   readonly path: string;
   readonly message: unknown;
   readonly stated?: string | undefined;
+}
+
+function lossesSection(kind: KindName): string[] {
+  const paths = losingPathsOf(decisions[kind]);
+  if (paths.length === 0) return [];
+  const list = (names: readonly string[]): string => names.map(code).join(', ');
+  const components = ', the fields of its components, and the list of its broker sets';
+  return [
+    '',
+    '## Changes that wait for an approval',
+    '',
+    `A change of these fields [waits](../../guides/editing.md) if it loses something: ${list(paths)}${kind === 'RocketMQCluster' ? components : ''}.`,
+    ...(kind === 'BrokerSet'
+      ? ['', `In \`config\` of any kind, these keys count: ${list(Object.keys(LOSING_KEYS))}.`]
+      : []),
+  ];
 }
 
 function ruleTable(rules: readonly Told[]): readonly string[] {

@@ -5,7 +5,7 @@ type: application
 # Both are package.json's.
 version: 0.4.0
 appVersion: 0.4.0
-kubeVersion: ">=1.29.0-0"
+kubeVersion: ">=1.30.0-0"
 keywords: [rocketmq, messaging]
 annotations:
   artifacthub.io/license: Apache-2.0

@@ -27,9 +27,10 @@ interface WithConfig {
 export function reservedRule<Spec extends WithConfig>(key: string, why: string): Rule<Spec> {
   return {
     path: `spec.config.${key}`,
-    cel: `!has(self.config) || !('${key}' in self.config)`,
+    at: 'config',
+    cel: `!has(self.${key})`,
     holds: ({ spec }) => !Object.hasOwn(spec.config, key),
-    message: `${key} is rendered from the spec: ${why}; leave it out`,
+    message: `leave it out: ${why}`,
   };
 }
 

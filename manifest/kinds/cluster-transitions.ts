@@ -203,15 +203,12 @@ function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
 
 /** Builds CEL accessors for the fields below `base` and `steps`. Any level may be missing. */
 function celBlock(base: string, ...steps: readonly string[]): CelBlock {
-  const pathsTo = (field: string): string[] =>
-    [...steps, ...field.split('.')].map((_, at, all) => [base, ...all.slice(0, at + 1)].join('.'));
-  const has = (field: string): string => {
-    const checks = pathsTo(field).map((path) => `has(${path})`);
-    return `(${checks.join(' && ')})`;
-  };
+  const stepsTo = (field: string): string[] => [base, ...steps, ...field.split('.')];
+  const has = (field: string): string => `${stepsTo(field).join('.?')}.hasValue()`;
+  // With `orValue`, the API server would not know the value's size, and refuse the rule as too costly.
   return {
     has,
-    value: (field, fallback) => `(${has(field)} ? ${pathsTo(field).at(-1)} : ${fallback})`,
+    value: (field, fallback) => `(${has(field)} ? ${stepsTo(field).join('.')} : ${fallback})`,
   };
 }
 

@@ -94,6 +94,8 @@ export interface Kind<Manifest> {
 /** A rule for any spec, with the parts that a CRD needs. */
 export interface StatedRule extends Pick<Rule<never>, 'path' | 'cel' | 'at' | 'stated'> {
   readonly message: unknown;
+  /** The rule reads `oldSelf`, and also runs when the object is created. */
+  readonly optionalOldSelf?: true;
 }
 
 export type Read<Manifest> =

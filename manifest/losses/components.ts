@@ -109,7 +109,8 @@ export const controllerDecisions: Decisions = {
 
 const s3 = (place: Judge | 'harmless') =>
   fields({
-    endpoint: place,
+    // The same bucket may have a new address. A wrong one is an outage.
+    endpoint: 'harmless',
     bucket: place,
     prefix: place,
     ...harmless('region', 'addressing', 'secretName', 'caSecretName'),

@@ -37,12 +37,6 @@ export function lossesOf(decisions: Decisions, specs: Change['specs']): Loss[] {
   return lossesIn({ fields: decisions }, '', { ...specs, specs });
 }
 
-/** Whether some change of the field is a loss. */
-export function canLose(decision: Decision): boolean {
-  if (typeof decision !== 'object') return decision !== 'harmless';
-  return decision.whenRemoved !== undefined || Object.values(decision.fields).some(canLose);
-}
-
 export function harmless(...names: readonly string[]): Decisions {
   return Object.fromEntries(names.map((name) => [name, 'harmless']));
 }
@@ -85,23 +79,25 @@ export function changed(result: string): Judge {
 
 export function told(before: unknown, now: unknown, result: string): string {
   const shown = (value: unknown): string =>
-    JSON.stringify(value)?.replaceAll('"', '') ?? 'left out';
+    value === undefined ? 'left out' : JSON.stringify(value).replaceAll('"', '');
   return `${shown(before)} → ${shown(now)}: ${result}`;
 }
 
 function lossesIn(decision: Decision, path: string, change: Change): Loss[] {
+  if (decision === 'harmless' || isDeepStrictEqual(change.before, change.now)) return [];
+  if (typeof decision === 'object') return lossesInBlock(decision, path, change);
+  const message = decision(change);
+  return message === undefined ? [] : [{ path, message }];
+}
+
+function lossesInBlock(block: Block, path: string, change: Change): Loss[] {
   const { before, now, specs } = change;
-  if (decision === 'harmless' || isDeepStrictEqual(before, now)) return [];
-  const judge = typeof decision === 'function' ? decision : undefined;
-  const block = typeof decision === 'object' ? decision : undefined;
-  const whole = judge ?? (now === undefined ? block?.whenRemoved : undefined);
-  if (whole !== undefined) {
-    const message = whole(change);
-    return message === undefined ? [] : [{ path, message }];
+  if (block.whenRemoved !== undefined) {
+    if (now === undefined) return lossesIn(block.whenRemoved, path, change);
+    // A feature that is new takes nothing away.
+    if (before === undefined) return [];
   }
-  // A block that is new takes nothing away, unless it is only a group of settings.
-  if (before === undefined && block?.whenRemoved !== undefined) return [];
-  return Object.entries(block?.fields ?? {}).flatMap(([name, inner]) =>
+  return Object.entries(block.fields).flatMap(([name, inner]) =>
     lossesIn(inner, path === '' ? name : `${path}.${name}`, {
       before: (before as Values | undefined)?.[name],
       now: (now as Values | undefined)?.[name],

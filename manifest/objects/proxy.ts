@@ -72,7 +72,7 @@ export function proxyName({ metadata }: Proxy): string {
 
 /**
  * Delays a pod's stop by a sixth of the grace period, so that load balancers and nodes stop routing to
- * it first. It uses Node.js, because the image has no `sleep` and Kubernetes 1.29 has no sleep action.
+ * it first. It uses Node.js, because the image has no `sleep` and Kubernetes before 1.34 may have no sleep action.
  */
 function pauseBeforeStop(graceSeconds: number): Container['lifecycle'] {
   const pauseMs = Math.round((graceSeconds * 1000) / 6);

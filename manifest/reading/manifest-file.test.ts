@@ -158,8 +158,8 @@ hello
         "10:3 spec.retire: names a group that does not exist: there are groups 0 to 64",
         "10:3 spec.retire: this list is not possible with \`gantry up\`: only the operator can retire a group; leave it out",
         "11:3 spec.diskWatermarks: cleanAt 90, forceCleanAt 85, rejectAt 90: each must be above the one before",
-        "12:25 spec.config.brokerName: brokerName is rendered from the spec: use \`groupPrefix\`; leave it out",
-        "12:46 spec.config.fileReservedTime: fileReservedTime is rendered from the spec: use \`retentionHours\`; leave it out",
+        "12:25 spec.config.brokerName: leave it out: use \`groupPrefix\`",
+        "12:46 spec.config.fileReservedTime: leave it out: use \`retentionHours\`",
         "13:31 spec.overrides.pod.spec.containers: a merge patch replaces the whole list of containers; use \`pod\` and \`pod.sidecars\`",
       ]
     `);

@@ -96,11 +96,12 @@ function problemsOfChildren(cluster: RocketMQCluster, runner: Runner): Problem[]
 
 function written(raw: unknown): unknown {
   if (!isBlock(raw)) return raw;
-  const { status: _status, metadata, ...rest } = raw;
+  const { apiVersion, kind, metadata, spec } = raw;
   if (!isBlock(metadata)) return raw;
   const { name, namespace, labels, annotations } = metadata;
   const given = Object.entries({ name, namespace, labels, annotations });
   const present = given.filter(([, value]) => value !== undefined);
+  const rest = { apiVersion, kind, ...(spec !== undefined && { spec }) };
   return { ...rest, metadata: Object.fromEntries(present) };
 }
 

@@ -23,17 +23,12 @@ export function brokenAdmissions(
     .map(({ path, message }) => ({ path, message }));
 }
 
-/**
- * The rules for the API server: one for a creation and one for a change. Only a stored object has a
- * status. `optionalOldSelf` would need Kubernetes 1.30.
- */
-export function admissionRules({
+/** The rule for the API server. A new object counts as one that has obeyed the rule before. */
+export function admissionRule({
   path,
   condition: { cel },
   message,
-}: Admission): (Pick<Rule<never>, 'path' | 'cel' | 'at'> & { readonly message: string })[] {
-  return [
-    { path, message, at: 'root', cel: `has(self.status) || [self.spec].all(s, ${cel('s')})` },
-    { path, message, cel: `[oldSelf, self].map(s, ${cel('s')}) != [true, false]` },
-  ];
+}: Admission): Pick<Rule<never>, 'path' | 'cel'> & { message: string; optionalOldSelf: true } {
+  const both = `[oldSelf.orValue(self), self].map(s, ${cel('s')})`;
+  return { path, message, optionalOldSelf: true, cel: `${both} != [oldSelf.hasValue(), false]` };
 }

@@ -5,8 +5,9 @@
  * that no API server checks. Tests ensure that the two agree.
  *
  * In CEL, `self` is the spec and `oldSelf` the previous spec. A rule that needs the name or the status
- * has `at: 'root'`, and both variables are then the whole object. All other rules are attached to the
- * spec, so that the status can still be written if an old spec breaks a new rule.
+ * has `at: 'root'`, and both variables are then the whole object. With `at: 'config'`, `self` is that
+ * map, which keeps the many rules about its keys short. All other rules are attached to the spec,
+ * so that the status can still be written if an old spec breaks a new rule.
  */
 
 export interface Named<Spec> {
@@ -38,7 +39,7 @@ interface Checked {
   /** The path of the field to change, such as `spec.nameServers`. */
   readonly path: string;
   readonly cel: string;
-  readonly at?: 'root';
+  readonly at?: 'root' | 'config';
 }
 
 export type Rule<Spec> = Checked &

@@ -89,7 +89,6 @@ export function liveChild(component: LiveComponent): LiveChild {
   const { groups = 0, readyGroups = 0, addresses = [] } = status;
   const isDeleting = metadata.deletionTimestamp !== undefined;
   const said = reportedState(component);
-  const held = component.held?.message;
   const isSettled = said.isReady && !isDeleting && !concernsPods(said.work);
   return {
     kind,
@@ -98,7 +97,7 @@ export function liveChild(component: LiveComponent): LiveChild {
     isDeleting,
     release: { version: spec.version, image: spec.image },
     ...said,
-    problems: held === undefined ? said.problems : [held, ...said.problems],
+    problems: [...heldOf(component), ...said.problems],
     isReady: said.isReady && !isDeleting,
     isSettled: isSettled && !isOfOtherVersion(component),
     phase: status.phase,
@@ -116,6 +115,10 @@ export function liveChild(component: LiveComponent): LiveChild {
     ...backupsOfComponent(status),
     ...(kind === 'BrokerSet' && { groupCount: groupCountOf(metadata.name, component) }),
   };
+}
+
+function heldOf({ held }: LiveComponent): string[] {
+  return held === undefined ? [] : [held.message];
 }
 
 /** Whether the work changes pods. A wait for a Gateway may never end, and must not delay other steps. */

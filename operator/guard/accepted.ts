@@ -63,9 +63,9 @@ export function asAccepted(object: KubeObject): KubeObject {
 
 export function guardedOf(object: KubeObject): Guarded {
   if ('guard' in object) return object as Guarded;
-  const { accepted, conditions, ...rest } = (object.status ?? {}) as Status;
-  const held = conditions?.find(({ type }) => type === HELD);
-  const others = conditions?.filter((one) => one !== held) ?? [];
+  const { accepted, conditions = [], ...rest } = (object.status ?? {}) as Status;
+  const held = conditions.find(({ type }) => type === HELD);
+  const others = conditions.filter((one) => one !== held);
   const status = { ...rest, ...(others.length > 0 && { conditions: others }) };
   const { observedGeneration = -1 } = rest;
   // An operator without the guard may have acted on later specs.
@@ -106,14 +106,9 @@ export function linesOf(losses: readonly Loss[]): string[] {
 }
 
 function judge(object: Guarded, before: Accepted | undefined): Guarded {
-  const { generation = 0, annotations: own } = object.metadata;
-  const applied = own?.[annotations.applied.name];
-  if (before?.generation === generation && before.applied === applied) return object;
-  const isValid = 'manifest' in readObject(object.kind as KindName, object);
-  // An invalid spec changes nothing, so the next one is compared with the one before it.
-  const spec = isValid ? JSON.stringify(object.spec) : (before?.spec ?? '');
-  const due = { generation, spec, ...(applied !== undefined && { applied }) };
-  if (!before?.spec || before.spec === spec || isFromCluster(object, before, due)) {
+  const due = findDue(object, before);
+  if (due === undefined) return object;
+  if (!before?.spec || before.spec === due.spec || isFromCluster(object, before, due)) {
     return { ...object, guard: { ...object.guard, due } };
   }
   const former = JSON.parse(before.spec) as Spec;
@@ -126,11 +121,22 @@ function judge(object: Guarded, before: Accepted | undefined): Guarded {
     spec: { ...former, ...againstDeletion(object.spec as Spec) },
     held: {
       spec: object.spec,
-      generation,
+      generation: due.generation,
       reason: 'WouldLose',
       message: `the edit waits, and all runs on as before. It would change:\n${hold}`,
     },
   };
+}
+
+/** What the status must have if the object is accepted. Undefined if it has that already. */
+function findDue(object: KubeObject, before: Accepted | undefined): Accepted | undefined {
+  const { generation = 0, annotations: own } = object.metadata;
+  const applied = own?.[annotations.applied.name];
+  if (before?.generation === generation && before.applied === applied) return undefined;
+  const isValid = 'manifest' in readObject(object.kind as KindName, object);
+  // An invalid spec changes nothing, so the next one is compared with the one before it.
+  const spec = isValid ? JSON.stringify(object.spec) : (before?.spec ?? '');
+  return { generation, spec, ...(applied !== undefined && { applied }) };
 }
 
 /** The cluster's own guard has judged what the cluster applies. But that accepts no edit that is held. */

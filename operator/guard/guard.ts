@@ -7,6 +7,7 @@ import {
   BehindError,
   type Condition,
   type Context,
+  canonicalJson,
   KubeError,
   type KubeObject,
   keyOf,
@@ -57,24 +58,33 @@ function withHeldStart({ held: _shown, ...object }: Guarded, context: Context): 
 
 /** Returns the object as it is after the write. */
 async function record(resource: Resource, object: Guarded, context: Context): Promise<KubeObject> {
-  const { due, stored, approved = [] } = object.guard;
+  const { due, stored } = object.guard;
   const held = conditionOf(object, context);
-  const isNews = held?.message !== stored.held?.message;
-  const isSame = !isNews && held?.observedGeneration === stored.held?.observedGeneration;
-  if (due === undefined && isSame) return object;
+  if (due === undefined && canonicalJson(held ?? {}) === canonicalJson(stored.held ?? {})) {
+    return object;
+  }
   const accepted = due ?? stored.accepted;
   const status = { ...(accepted && { accepted }), ...(held && { conditions: [held] }) };
   const written = await write(resource, object, status, context);
   if (written === undefined) return object;
-  if (held !== undefined && isNews) {
-    const { message } = held;
-    context.events.record(object, { type: 'Warning', reason: HELD, action: 'Guard', message });
-  }
-  if (due !== undefined && approved.length > 0) {
-    const facts = { type: 'Normal', reason: 'ChangeApproved', action: 'Guard' } as const;
-    context.events.record(object, { ...facts, message: linesOf(approved).join('\n') });
-  }
+  report(object, context);
   return guardedOf(written);
+}
+
+function report(object: Guarded, { events }: Context): void {
+  const { held, guard } = object;
+  const { approved = [], stored } = guard;
+  if (held !== undefined && held.message !== stored.held?.message) {
+    events.record(object, {
+      type: 'Warning',
+      reason: HELD,
+      action: 'Guard',
+      message: held.message,
+    });
+  }
+  if (approved.length === 0) return;
+  const message = linesOf(approved).join('\n');
+  events.record(object, { type: 'Normal', reason: 'ChangeApproved', action: 'Guard', message });
 }
 
 function conditionOf({ held, guard }: Guarded, { clock }: Context): Condition | undefined {

@@ -18,8 +18,8 @@ export async function withUnread(
 ): Promise<Seen<TopicSettings>> {
   const { observed, scope } = seen;
   const step = `delete-${metadata.uid.slice(0, 8)}`;
-  if (!isEnding(observed) || observed.isRetained === true || isApproved(step, metadata))
-    return seen;
+  const isDeleted = isEnding(observed) && observed.isRetained !== true;
+  if (!isDeleted || isApproved(step, metadata)) return seen;
   const holders = observed.brokers.filter(({ found }) => found !== 'none');
   const contents = await contentsOf(holders, topic, context);
   const all = [...contents.values()];

@@ -9,21 +9,25 @@ import { condition, type EntityAction, type EntityPlan, SOON_MS } from './action
 import { type Observed, silentBrokers } from './observe.ts';
 
 const RETAINED = 'deletionPolicy is not Delete';
+const DELETING = { phase: 'Deleting' as const, conditions: [], isSynced: false };
 const REMOVAL_MS = 5000;
 /** How long a deletion waits for brokers before it gives up, in the cases where it may give up. */
 export const DELETION_WAIT_MS = 300_000;
 
 export function planRemoval<Settings>(observed: Observed<Settings>): EntityPlan<Settings> {
-  const { awaited, brokers } = observed;
-  const nothing = { phase: 'Deleting' as const, conditions: [], isSynced: false };
   // Write no status: the object is deleted as soon as its last finalizer is removed.
-  if (!observed.hasFinalizer) return { ...nothing, actions: [] };
+  if (!observed.hasFinalizer) return { ...DELETING, actions: [] };
   const release = whyReleased(observed);
   if (release !== undefined) {
     const drop = { kind: 'DropFinalizer', event: 'Released', why: release } as const;
-    return { ...nothing, actions: [drop] };
+    return { ...DELETING, actions: [drop] };
   }
-  if (observed.kept !== undefined) return { ...nothing, ...planKept(observed, observed.kept) };
+  if (observed.kept !== undefined) return { ...DELETING, ...planKept(observed, observed.kept) };
+  return planOnBrokers(observed);
+}
+
+function planOnBrokers<Settings>(observed: Observed<Settings>): EntityPlan<Settings> {
+  const { awaited, brokers } = observed;
   // An empty list of brokers means that the cluster's state is unknown, so keep waiting.
   const silent = brokers.length === 0 ? ['any broker group'] : silentBrokers(brokers);
   const removals = brokers.flatMap(({ group, address, found }): EntityAction<Settings>[] =>
@@ -32,25 +36,25 @@ export function planRemoval<Settings>(observed: Observed<Settings>): EntityPlan<
       : [{ kind: 'Remove', group, address }],
   );
   if (observed.isRetained === true && silent.length === 0) {
-    return { ...nothing, actions: [{ kind: 'DropFinalizer', event: 'Released', why: RETAINED }] };
+    return { ...DELETING, actions: [{ kind: 'DropFinalizer', event: 'Released', why: RETAINED }] };
   }
   if (removals.length === 0 && silent.length === 0) {
     const why = `removed from ${brokers.length} broker groups`;
     const drop = { kind: 'DropFinalizer', event: 'Removed', why } as const;
-    return { ...nothing, actions: [{ kind: 'Forget' }, drop] };
+    return { ...DELETING, actions: [{ kind: 'Forget' }, drop] };
   }
   if (givesUp(observed)) {
     const holders = brokers.filter(({ found }) => found !== 'none').map(({ group }) => group);
     const why = `the namespace has waited five minutes for its deletion, and ${holders.join(', ') || 'any broker group'} may keep it`;
     // Try the removal one last time, because the operator may have been down until now.
     return {
-      ...nothing,
+      ...DELETING,
       actions: [...removals, { kind: 'DropFinalizer', event: 'Released', why }],
     };
   }
   const message = awaited ?? whyWaiting(silent);
   return {
-    ...nothing,
+    ...DELETING,
     actions: removals,
     conditions: [
       condition('Ready', 'False', 'Deleting', message),

@@ -44,6 +44,12 @@ const paths = {
 
 export type Plural = keyof typeof paths;
 
+interface Condition {
+  readonly type: string;
+  readonly message: string;
+  readonly observedGeneration?: number;
+}
+
 export interface WorldOptions {
   /** Names of played nodes; without nodes, pods stay Pending. */
   readonly nodes?: readonly string[];
@@ -147,6 +153,37 @@ export class World implements AsyncDisposable {
 
   awaitReady(plural: Plural, name: string, namespace = 'default'): Promise<void> {
     return this.awaitCondition(plural, name, { type: 'Ready', status: 'True' }, namespace);
+  }
+
+  async conditionOf(plural: Plural, name: string, type: string, namespace = 'default') {
+    const { conditions = [] } = (await this.find(plural, name, namespace))?.['status'] ?? {};
+    return (conditions as Condition[]).find((one) => one.type === type);
+  }
+
+  /** Resolves with what the status says of the newest edit, which the operator holds back. */
+  async awaitHeld(plural: Plural, name: string, namespace = 'default'): Promise<string> {
+    let held: Condition | undefined;
+    await until(
+      async () => {
+        const { generation } = (await this.require(plural, name, namespace)).metadata;
+        held = await this.conditionOf(plural, name, 'ChangeHeld', namespace);
+        return held !== undefined && held.observedGeneration === generation;
+      },
+      async () => `no edit of ${name} is held: ${show(await this.find(plural, name, namespace))}`,
+    );
+    return held?.message ?? '';
+  }
+
+  /** Approves the newest edit, which must be held. */
+  async approve(plural: Plural, name: string, namespace = 'default'): Promise<void> {
+    await this.runAdvice(await this.awaitHeld(plural, name, namespace));
+  }
+
+  /** Runs the first `kubectl` command in a message of the operator. */
+  async runAdvice(message: string): Promise<void> {
+    const [, command] = /`kubectl ([^`]+)`/.exec(message) ?? [];
+    if (command === undefined) throw new Error(`There is no command in: ${message}`);
+    await this.server.kubectl(command.split(' '));
   }
 
   /** `host:port` of a name server's pod. */

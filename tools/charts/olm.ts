@@ -95,7 +95,7 @@ function serviceVersion({ rules, operator, version }: BundleParts): object {
       // OLM upgrades an installation only to a bundle that names its version.
       replaces: `${PACKAGE}.v${EARLIER_VERSIONS[0]}`,
       maturity: 'alpha',
-      minKubeVersion: '1.29.0',
+      minKubeVersion: '1.30.0',
       keywords: ['rocketmq', 'messaging', 'operator'],
       provider: { name: 'Gantry' },
       installModes: ['OwnNamespace', 'SingleNamespace', 'MultiNamespace', 'AllNamespaces'].map(

@@ -1,5 +1,5 @@
-{{- /* Without this kind, the operator holds the deletion of a protected cluster with its finalizer. */}}
-{{- if and .Values.crds.create (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
+{{- /* Without this policy, the operator holds the deletion of a protected cluster with its finalizer. */}}
+{{- if .Values.crds.create }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

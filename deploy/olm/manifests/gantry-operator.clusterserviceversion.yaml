@@ -282,7 +282,7 @@ spec:
   version: 0.4.0
   replaces: gantry-operator.v0.3.0
   maturity: alpha
-  minKubeVersion: 1.29.0
+  minKubeVersion: 1.30.0
   keywords:
     - rocketmq
     - messaging

@@ -128,7 +128,7 @@ describe('what is wrong is refused with a sentence', () => {
     ],
     [
       brokerSet('bad', { config: { brokerName: 'x' } }),
-      'spec.config[brokerName]: Forbidden: brokerName is rendered from the spec: use `groupPrefix`; leave it out',
+      'spec.config.[brokerName]: Forbidden: leave it out: use `groupPrefix`',
     ],
     [
       brokerSet('bad', { config: { 'a-b': 'x' } }),
@@ -144,7 +144,7 @@ describe('what is wrong is refused with a sentence', () => {
     ],
     [
       cluster('bad', { brokerSets: [{ name: 'a', config: { listenPort: '1' } }] }),
-      'spec.brokerSets[0].config[listenPort]: Forbidden: listenPort is rendered from the spec',
+      'spec.brokerSets[0].config.[listenPort]: Forbidden: leave it out: it is always 10911',
     ],
     [
       cluster('bad', { brokerSets: [{ name: 'a' }, { name: 'a' }] }),

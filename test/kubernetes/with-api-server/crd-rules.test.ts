@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
-  admissionRules,
+  admissionRule,
   brokenAdmissions,
   definitions,
   type Kind,
@@ -336,7 +336,7 @@ const mistakesIn = (kind: KindName, manifest: Named) =>
 
 const rulesOf = (kind: KindName) => [
   ...kinds[kind].rules,
-  ...kinds[kind].admissions.flatMap(admissionRules),
+  ...kinds[kind].admissions.map(admissionRule),
 ];
 
 function read(kind: KindName, value: unknown): Named {
@@ -363,7 +363,7 @@ async function refusalOf(tried: Promise<unknown>): Promise<string> {
 
 /** The server's message if the rule is violated. */
 function toldOf({ path, stated, message }: StatedRule): string {
-  const field = path.replace(/^(spec\.config)\.(.*)$/, '$1[$2]');
+  const field = path.replace(/^(spec\.config)\.(.*)$/, '$1.[$2]');
   return `${field}: Forbidden: ${stated ?? String(message)}`;
 }
 

@@ -624,6 +624,162 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.brokerClusterName)"
+                      message: "leave it out: use `clusterName`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerClusterName
+                    - rule: "!has(self.brokerName)"
+                      message: "leave it out: use `groupPrefix`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerName
+                    - rule: "!has(self.brokerId)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerId
+                    - rule: "!has(self.brokerRole)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerRole
+                    - rule: "!has(self.brokerIP1)"
+                      message: "leave it out: use `advertise`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP1
+                    - rule: "!has(self.brokerIP2)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP2
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 10911"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.haListenPort)"
+                      message: "leave it out: it is always 10912"
+                      reason: FieldValueForbidden
+                      fieldPath: .haListenPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.fetchNamesrvAddrByAddressServer)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchNamesrvAddrByAddressServer
+                    - rule: "!has(self.storePathRootDir)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathRootDir
+                    - rule: "!has(self.storePathCommitLog)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathCommitLog
+                    - rule: "!has(self.storePathConsumeQueue)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathConsumeQueue
+                    - rule: "!has(self.storePathIndex)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathIndex
+                    - rule: "!has(self.storeCheckpoint)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storeCheckpoint
+                    - rule: "!has(self.abortFile)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .abortFile
+                    - rule: "!has(self.brokerConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerConfigPath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.brokerPermission)"
+                      message: "leave it out: the operator uses it to drain a group"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerPermission
+                    - rule: "!has(self.enableControllerMode)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerMode
+                    - rule: "!has(self.controllerAddr)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerAddr
+                    - rule: "!has(self.fetchControllerAddrByDnsLookup)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchControllerAddrByDnsLookup
+                    - rule: "!has(self.haMasterAddress)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .haMasterAddress
+                    - rule: "!has(self.totalReplicas)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .totalReplicas
+                    - rule: "!has(self.inSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .inSyncReplicas
+                    - rule: "!has(self.minInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .minInSyncReplicas
+                    - rule: "!has(self.allAckInSyncStateSet)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .allAckInSyncStateSet
+                    - rule: "!has(self.enableAutoInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableAutoInSyncReplicas
+                    - rule: "!has(self.siteGroupRemoved)"
+                      message: "leave it out: the operator uses it to remove a group at both sites"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteGroupRemoved
+                    - rule: "!has(self.siteName)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteName
+                    - rule: "!has(self.startAsStandby)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .startAsStandby
+                    - rule: "!has(self.restoreEndpoint)"
+                      message: "leave it out: use `restore`"
+                      reason: FieldValueForbidden
+                      fieldPath: .restoreEndpoint
+                    - rule: "!has(self.flushDiskType)"
+                      message: "leave it out: use `flush`"
+                      reason: FieldValueForbidden
+                      fieldPath: .flushDiskType
+                    - rule: "!has(self.fileReservedTime)"
+                      message: "leave it out: use `retentionHours`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fileReservedTime
+                    - rule: "!has(self.diskMaxUsedSpaceRatio)"
+                      message: "leave it out: use `diskWatermarks.cleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskMaxUsedSpaceRatio
+                    - rule: "!has(self.diskSpaceCleanForciblyRatio)"
+                      message: "leave it out: use `diskWatermarks.forceCleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceCleanForciblyRatio
+                    - rule: "!has(self.diskSpaceWarningLevelRatio)"
+                      message: "leave it out: use `diskWatermarks.rejectAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceWarningLevelRatio
                 memory:
                   type: object
                   default: {}
@@ -1132,162 +1288,6 @@ spec:
                   message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
-                  message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerClusterName
-                - rule: "!has(self.config) || !('brokerName' in self.config)"
-                  message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerName
-                - rule: "!has(self.config) || !('brokerId' in self.config)"
-                  message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerId
-                - rule: "!has(self.config) || !('brokerRole' in self.config)"
-                  message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerRole
-                - rule: "!has(self.config) || !('brokerIP1' in self.config)"
-                  message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP1
-                - rule: "!has(self.config) || !('brokerIP2' in self.config)"
-                  message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP2
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 10911; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('haListenPort' in self.config)"
-                  message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haListenPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
-                  message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchNamesrvAddrByAddressServer
-                - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
-                  message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathRootDir
-                - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
-                  message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathCommitLog
-                - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
-                  message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathConsumeQueue
-                - rule: "!has(self.config) || !('storePathIndex' in self.config)"
-                  message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathIndex
-                - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
-                  message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storeCheckpoint
-                - rule: "!has(self.config) || !('abortFile' in self.config)"
-                  message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.abortFile
-                - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
-                  message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerConfigPath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('brokerPermission' in self.config)"
-                  message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerPermission
-                - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
-                  message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerMode
-                - rule: "!has(self.config) || !('controllerAddr' in self.config)"
-                  message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerAddr
-                - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
-                  message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchControllerAddrByDnsLookup
-                - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
-                  message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haMasterAddress
-                - rule: "!has(self.config) || !('totalReplicas' in self.config)"
-                  message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.totalReplicas
-                - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
-                  message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.inSyncReplicas
-                - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
-                  message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.minInSyncReplicas
-                - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
-                  message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.allAckInSyncStateSet
-                - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
-                  message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableAutoInSyncReplicas
-                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
-                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteGroupRemoved
-                - rule: "!has(self.config) || !('siteName' in self.config)"
-                  message: "siteName is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteName
-                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
-                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.startAsStandby
-                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
-                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.restoreEndpoint
-                - rule: "!has(self.config) || !('flushDiskType' in self.config)"
-                  message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.flushDiskType
-                - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
-                  message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fileReservedTime
-                - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
-                  message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskMaxUsedSpaceRatio
-                - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
-                  message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceCleanForciblyRatio
-                - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
-                  message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceWarningLevelRatio
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -2634,6 +2634,162 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
                       message: each key must be the name of an option
+                    - rule: "!has(self.brokerClusterName)"
+                      message: "leave it out: use `clusterName`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerClusterName
+                    - rule: "!has(self.brokerName)"
+                      message: "leave it out: use `groupPrefix`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerName
+                    - rule: "!has(self.brokerId)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerId
+                    - rule: "!has(self.brokerRole)"
+                      message: "leave it out: the controllers decide it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerRole
+                    - rule: "!has(self.brokerIP1)"
+                      message: "leave it out: use `advertise`"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP1
+                    - rule: "!has(self.brokerIP2)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerIP2
+                    - rule: "!has(self.bindAddress)"
+                      message: "leave it out: the pod decides it"
+                      reason: FieldValueForbidden
+                      fieldPath: .bindAddress
+                    - rule: "!has(self.listenPort)"
+                      message: "leave it out: it is always 10911"
+                      reason: FieldValueForbidden
+                      fieldPath: .listenPort
+                    - rule: "!has(self.managementPort)"
+                      message: "leave it out: it is always 8090"
+                      reason: FieldValueForbidden
+                      fieldPath: .managementPort
+                    - rule: "!has(self.haListenPort)"
+                      message: "leave it out: it is always 10912"
+                      reason: FieldValueForbidden
+                      fieldPath: .haListenPort
+                    - rule: "!has(self.namesrvAddr)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .namesrvAddr
+                    - rule: "!has(self.fetchNamesrvAddrByAddressServer)"
+                      message: "leave it out: use `nameServers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchNamesrvAddrByAddressServer
+                    - rule: "!has(self.storePathRootDir)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathRootDir
+                    - rule: "!has(self.storePathCommitLog)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathCommitLog
+                    - rule: "!has(self.storePathConsumeQueue)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathConsumeQueue
+                    - rule: "!has(self.storePathIndex)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storePathIndex
+                    - rule: "!has(self.storeCheckpoint)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .storeCheckpoint
+                    - rule: "!has(self.abortFile)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .abortFile
+                    - rule: "!has(self.brokerConfigPath)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerConfigPath
+                    - rule: "!has(self.rocketmqHome)"
+                      message: "leave it out: it is on the volume of the pod"
+                      reason: FieldValueForbidden
+                      fieldPath: .rocketmqHome
+                    - rule: "!has(self.brokerPermission)"
+                      message: "leave it out: the operator uses it to drain a group"
+                      reason: FieldValueForbidden
+                      fieldPath: .brokerPermission
+                    - rule: "!has(self.enableControllerMode)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableControllerMode
+                    - rule: "!has(self.controllerAddr)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .controllerAddr
+                    - rule: "!has(self.fetchControllerAddrByDnsLookup)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fetchControllerAddrByDnsLookup
+                    - rule: "!has(self.haMasterAddress)"
+                      message: "leave it out: use `controllers`"
+                      reason: FieldValueForbidden
+                      fieldPath: .haMasterAddress
+                    - rule: "!has(self.totalReplicas)"
+                      message: "leave it out: use `replicas`"
+                      reason: FieldValueForbidden
+                      fieldPath: .totalReplicas
+                    - rule: "!has(self.inSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .inSyncReplicas
+                    - rule: "!has(self.minInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .minInSyncReplicas
+                    - rule: "!has(self.allAckInSyncStateSet)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .allAckInSyncStateSet
+                    - rule: "!has(self.enableAutoInSyncReplicas)"
+                      message: "leave it out: use `durability`"
+                      reason: FieldValueForbidden
+                      fieldPath: .enableAutoInSyncReplicas
+                    - rule: "!has(self.siteGroupRemoved)"
+                      message: "leave it out: the operator uses it to remove a group at both sites"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteGroupRemoved
+                    - rule: "!has(self.siteName)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .siteName
+                    - rule: "!has(self.startAsStandby)"
+                      message: "leave it out: use `site`"
+                      reason: FieldValueForbidden
+                      fieldPath: .startAsStandby
+                    - rule: "!has(self.restoreEndpoint)"
+                      message: "leave it out: use `restore`"
+                      reason: FieldValueForbidden
+                      fieldPath: .restoreEndpoint
+                    - rule: "!has(self.flushDiskType)"
+                      message: "leave it out: use `flush`"
+                      reason: FieldValueForbidden
+                      fieldPath: .flushDiskType
+                    - rule: "!has(self.fileReservedTime)"
+                      message: "leave it out: use `retentionHours`"
+                      reason: FieldValueForbidden
+                      fieldPath: .fileReservedTime
+                    - rule: "!has(self.diskMaxUsedSpaceRatio)"
+                      message: "leave it out: use `diskWatermarks.cleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskMaxUsedSpaceRatio
+                    - rule: "!has(self.diskSpaceCleanForciblyRatio)"
+                      message: "leave it out: use `diskWatermarks.forceCleanAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceCleanForciblyRatio
+                    - rule: "!has(self.diskSpaceWarningLevelRatio)"
+                      message: "leave it out: use `diskWatermarks.rejectAt`"
+                      reason: FieldValueForbidden
+                      fieldPath: .diskSpaceWarningLevelRatio
                 memory:
                   type: object
                   description: How memory is divided.
@@ -3242,162 +3398,6 @@ spec:
                   message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
                   reason: FieldValueForbidden
                   fieldPath: .restore
-                - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
-                  message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerClusterName
-                - rule: "!has(self.config) || !('brokerName' in self.config)"
-                  message: "brokerName is rendered from the spec: use `groupPrefix`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerName
-                - rule: "!has(self.config) || !('brokerId' in self.config)"
-                  message: "brokerId is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerId
-                - rule: "!has(self.config) || !('brokerRole' in self.config)"
-                  message: "brokerRole is rendered from the spec: the controllers decide it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerRole
-                - rule: "!has(self.config) || !('brokerIP1' in self.config)"
-                  message: "brokerIP1 is rendered from the spec: use `advertise`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP1
-                - rule: "!has(self.config) || !('brokerIP2' in self.config)"
-                  message: "brokerIP2 is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerIP2
-                - rule: "!has(self.config) || !('bindAddress' in self.config)"
-                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.bindAddress
-                - rule: "!has(self.config) || !('listenPort' in self.config)"
-                  message: "listenPort is rendered from the spec: it is always 10911; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.listenPort
-                - rule: "!has(self.config) || !('managementPort' in self.config)"
-                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.managementPort
-                - rule: "!has(self.config) || !('haListenPort' in self.config)"
-                  message: "haListenPort is rendered from the spec: it is always 10912; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haListenPort
-                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
-                  message: "namesrvAddr is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.namesrvAddr
-                - rule: "!has(self.config) || !('fetchNamesrvAddrByAddressServer' in self.config)"
-                  message: "fetchNamesrvAddrByAddressServer is rendered from the spec: use `nameServers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchNamesrvAddrByAddressServer
-                - rule: "!has(self.config) || !('storePathRootDir' in self.config)"
-                  message: "storePathRootDir is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathRootDir
-                - rule: "!has(self.config) || !('storePathCommitLog' in self.config)"
-                  message: "storePathCommitLog is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathCommitLog
-                - rule: "!has(self.config) || !('storePathConsumeQueue' in self.config)"
-                  message: "storePathConsumeQueue is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathConsumeQueue
-                - rule: "!has(self.config) || !('storePathIndex' in self.config)"
-                  message: "storePathIndex is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storePathIndex
-                - rule: "!has(self.config) || !('storeCheckpoint' in self.config)"
-                  message: "storeCheckpoint is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.storeCheckpoint
-                - rule: "!has(self.config) || !('abortFile' in self.config)"
-                  message: "abortFile is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.abortFile
-                - rule: "!has(self.config) || !('brokerConfigPath' in self.config)"
-                  message: "brokerConfigPath is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerConfigPath
-                - rule: "!has(self.config) || !('rocketmqHome' in self.config)"
-                  message: "rocketmqHome is rendered from the spec: it is on the volume of the pod; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.rocketmqHome
-                - rule: "!has(self.config) || !('brokerPermission' in self.config)"
-                  message: "brokerPermission is rendered from the spec: the operator uses it to drain a group; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.brokerPermission
-                - rule: "!has(self.config) || !('enableControllerMode' in self.config)"
-                  message: "enableControllerMode is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableControllerMode
-                - rule: "!has(self.config) || !('controllerAddr' in self.config)"
-                  message: "controllerAddr is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.controllerAddr
-                - rule: "!has(self.config) || !('fetchControllerAddrByDnsLookup' in self.config)"
-                  message: "fetchControllerAddrByDnsLookup is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fetchControllerAddrByDnsLookup
-                - rule: "!has(self.config) || !('haMasterAddress' in self.config)"
-                  message: "haMasterAddress is rendered from the spec: use `controllers`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.haMasterAddress
-                - rule: "!has(self.config) || !('totalReplicas' in self.config)"
-                  message: "totalReplicas is rendered from the spec: use `replicas`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.totalReplicas
-                - rule: "!has(self.config) || !('inSyncReplicas' in self.config)"
-                  message: "inSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.inSyncReplicas
-                - rule: "!has(self.config) || !('minInSyncReplicas' in self.config)"
-                  message: "minInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.minInSyncReplicas
-                - rule: "!has(self.config) || !('allAckInSyncStateSet' in self.config)"
-                  message: "allAckInSyncStateSet is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.allAckInSyncStateSet
-                - rule: "!has(self.config) || !('enableAutoInSyncReplicas' in self.config)"
-                  message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.enableAutoInSyncReplicas
-                - rule: "!has(self.config) || !('siteGroupRemoved' in self.config)"
-                  message: "siteGroupRemoved is rendered from the spec: the operator uses it to remove a group at both sites; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteGroupRemoved
-                - rule: "!has(self.config) || !('siteName' in self.config)"
-                  message: "siteName is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.siteName
-                - rule: "!has(self.config) || !('startAsStandby' in self.config)"
-                  message: "startAsStandby is rendered from the spec: use `site`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.startAsStandby
-                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
-                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.restoreEndpoint
-                - rule: "!has(self.config) || !('flushDiskType' in self.config)"
-                  message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.flushDiskType
-                - rule: "!has(self.config) || !('fileReservedTime' in self.config)"
-                  message: "fileReservedTime is rendered from the spec: use `retentionHours`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.fileReservedTime
-                - rule: "!has(self.config) || !('diskMaxUsedSpaceRatio' in self.config)"
-                  message: "diskMaxUsedSpaceRatio is rendered from the spec: use `diskWatermarks.cleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskMaxUsedSpaceRatio
-                - rule: "!has(self.config) || !('diskSpaceCleanForciblyRatio' in self.config)"
-                  message: "diskSpaceCleanForciblyRatio is rendered from the spec: use `diskWatermarks.forceCleanAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceCleanForciblyRatio
-                - rule: "!has(self.config) || !('diskSpaceWarningLevelRatio' in self.config)"
-                  message: "diskSpaceWarningLevelRatio is rendered from the spec: use `diskWatermarks.rejectAt`; leave it out"
-                  reason: FieldValueForbidden
-                  fieldPath: .config.diskSpaceWarningLevelRatio
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden

@@ -376,7 +376,7 @@ test('a cluster from before the guards stays changeable, but cannot lose a prote
   const old = (more: object) =>
     object('RocketMQCluster', 'old', { brokerSets: [{ name: 'a' }], proxy, ...more });
   expect(await refusal(old({}))).toContain('say whether the cluster has users');
-  const path = '/spec/versions/0/schema/openAPIV3Schema/x-kubernetes-validations';
+  const path = '/spec/versions/0/schema/openAPIV3Schema/properties/spec/x-kubernetes-validations';
   const removals = [path, path.replace('/0/', '/1/')].map((one) => ({ op: 'remove', path: one }));
   await server.kubectl(['patch', crd, '--type=json', '--patch', JSON.stringify(removals)]);
   await expect.poll(() => refusal(old({}))).toContain('accepted');

@@ -988,6 +988,28 @@ spec:
                         - Auto
                         - Enabled
                         - Disabled
+                    alerts:
+                      type: object
+                      maxProperties: 128
+                      additionalProperties:
+                        type: object
+                        properties:
+                          enabled:
+                            type: boolean
+                          threshold:
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          for:
+                            type: string
+                            pattern: ^[0-9]{1,4}[smhd]$
+                            maxLength: 5
+                          severity:
+                            type: string
+                            enum:
+                              - critical
+                              - warning
+                              - info
                     dashboards:
                       type: boolean
                       default: false
@@ -5094,6 +5116,33 @@ spec:
                         - Auto
                         - Enabled
                         - Disabled
+                    alerts:
+                      type: object
+                      description: Changes single alerts, by name.
+                      maxProperties: 128
+                      additionalProperties:
+                        type: object
+                        properties:
+                          enabled:
+                            type: boolean
+                            description: False switches it off.
+                          threshold:
+                            type: integer
+                            description: In the unit that the list of alerts names.
+                            minimum: 0
+                            maximum: 2147483647
+                          for:
+                            type: string
+                            description: How long the problem lasts before it fires.
+                            pattern: ^[0-9]{1,4}[smhd]$
+                            maxLength: 5
+                          severity:
+                            type: string
+                            description: Its label.
+                            enum:
+                              - critical
+                              - warning
+                              - info
                     dashboards:
                       type: boolean
                       description: A ConfigMap with a Grafana dashboard of it, labelled grafana_dashboard.

@@ -1,6 +1,6 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 3140bec21f6e4a57
+# chart 02f0e365ec6ebaa0
 # text 286786451bab8a24
 ---
 apiVersion: v1

@@ -5,6 +5,7 @@ export type { ClusterReference } from './fields/cluster-reference.ts';
 export type { ExternalSpec } from './fields/external.ts';
 export type { ImageSpec } from './fields/image.ts';
 export { API_VERSION, API_VERSIONS, type Metadata, OLDEST_API_VERSION } from './fields/metadata.ts';
+export type { AlertTuning, AlertTunings } from './fields/monitoring.ts';
 export type { RecoverySpec } from './fields/operations.ts';
 export type { PodOptions } from './fields/pod.ts';
 export {

@@ -119,9 +119,10 @@ export function allReconcilers(
   ownNamespace?: string,
 ): readonly Reconciler[] {
   const { imageRepository: images, supervisedUpgrades: isSupervised, upgradePause } = config;
-  const { upgradeWindow: window } = config;
+  const { upgradeWindow: window, runbookUrl } = config;
+  const turns = { pauseMs: upgradePause * 1000, isSupervised, window };
   const reconcilers = [
-    clusterReconciler({ pauseMs: upgradePause * 1000, isSupervised, window }, images, ownNamespace),
+    clusterReconciler(turns, images, ownNamespace, runbookUrl),
     nameServerReconciler(keys.nameServer, images),
     controllerReconciler(keys.controller, images),
     brokerSetReconciler(keys.broker, images),

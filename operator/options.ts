@@ -2,6 +2,7 @@
 import { type ConfigOf, everyRole, flag, integer, type Schema, text } from '../config/mod.ts';
 import { WINDOW_PATTERN } from './cluster/upgrade-window.ts';
 import { findLabelSelector } from './kube/objects/label-selector.ts';
+import { LOCAL_RUNBOOK_URL } from './monitoring/rule.ts';
 
 const NAMESPACE = '[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?';
 
@@ -65,6 +66,14 @@ const operatorOptions = {
   supervisedUpgrades: flag({
     fallback: false,
     doc: 'A cluster gets the version of a new operator only when a person says so; its condition `UpgradePending` says how.',
+  }),
+  runbookUrl: text({
+    fallback: LOCAL_RUNBOOK_URL,
+    // Prometheus would read braces as a template.
+    pattern: /^https?:\/\/[^\s#{}]+$/,
+    expected:
+      'the address of a page without #, as in https://docs.example/docs/reference/alerts.html',
+    doc: 'Address of the page "Alerts" in your copy of the documentation. The annotation `runbook_url` of each alert leads to its section there.',
   }),
   ...everyRole,
 } as const;

@@ -1,5 +1,11 @@
 /** Makes the page that alerts link to, from the tables of alerts. */
-import { clusterRules, operatorRules, type RuleGroup } from '../operator/monitoring/mod.ts';
+import {
+  type AlertRule,
+  alertsIn,
+  clusterRules,
+  operatorRules,
+  type RuleGroup,
+} from '../operator/monitoring/mod.ts';
 import { page } from './reference.ts';
 
 const LABEL = /\{\{ \$labels\.(\w+) \}\}/g;
@@ -7,18 +13,17 @@ const VALUE = /\{\{ \$value[^}]*\}\}/g;
 
 export function alertsPage(): string {
   return page('Alerts', [
-    'What each alert means, and what to do. The annotation `runbook` of an alert names its heading here.',
+    'What each alert means, and what to do. The annotation `runbook_url` of an alert leads to its section here. You can [change or switch off each alert](../guides/alerts.md).',
     ...section('A cluster', clusterRules({ namespace: '', name: '' })),
     ...section('The operator', operatorRules),
   ]);
 }
 
 function section(heading: string, groups: readonly RuleGroup[]): readonly string[] {
-  const alerts = groups.flatMap(({ rules }) => rules).filter((rule) => 'alert' in rule);
   return [
     '',
     `## ${heading}`,
-    ...alerts.flatMap(({ alert, severity, summary, description, action }) => [
+    ...alertsIn(groups).flatMap(({ alert, severity, summary, description, action, ...timing }) => [
       '',
       `### ${alert}`,
       '',
@@ -27,8 +32,17 @@ function section(heading: string, groups: readonly RuleGroup[]): readonly string
       plain(description),
       '',
       action,
+      '',
+      defaultsOf(timing),
     ]),
   ];
+}
+
+function defaultsOf({ for: holds, threshold }: Pick<AlertRule, 'for' | 'threshold'>): string {
+  if (threshold === undefined) return `Default: \`for: ${holds}\`.`;
+  const { value, unit, of } = threshold;
+  const meaning = unit === 'count' ? `the number of ${of}` : `${of}, in ${unit}`;
+  return `Defaults: \`for: ${holds}\`, \`threshold: ${value}\` (${meaning}).`;
 }
 
 /** Placeholders of Prometheus as words: the name of the label, or N. */

@@ -7,9 +7,11 @@ import { formatYaml } from '../config/yaml/mod.ts';
 import { definitions } from '../manifest/mod.ts';
 import { type Resource, resources } from '../operator/kube/mod.ts';
 import {
+  alertsIn,
   dashboards,
   formatDashboard,
-  formatGroup,
+  formatGroups,
+  highestValueOf,
   operatorRules,
   relabelings,
 } from '../operator/monitoring/mod.ts';
@@ -43,7 +45,8 @@ export function chartFiles(
     })),
     ...roles,
     yaml(RULES, rules),
-    yaml(`${OPERATOR}/files/rules.yaml`, { groups: operatorRules.map(formatGroup) }),
+    yaml(`${OPERATOR}/files/rules.yaml`, { groups: formatGroups(operatorRules) }),
+    yaml(`${OPERATOR}/files/alerts.yaml`, tunableAlerts()),
     yaml(`${OPERATOR}/files/relabelings.yaml`, relabelings()),
     ...dashboards.map((dashboard) => ({
       path: `${OPERATOR}/files/dashboards/${dashboard.uid}.json`,
@@ -76,6 +79,16 @@ export function operatorChart(tree: readonly Source[], made: readonly Source[] =
     .filter(({ path }) => path.startsWith(`${OPERATOR}/`) && !path.endsWith('.md'))
     .filter(({ path }) => !path.includes('/files/') || path === RULES)
     .toSorted((left, right) => (left.path < right.path ? -1 : 1));
+}
+
+/** The names of the operator's alerts. One with a threshold has its query, without the value. */
+function tunableAlerts(): object {
+  return Object.fromEntries(
+    alertsIn(operatorRules).map(({ alert, expr, threshold }) => [
+      alert,
+      threshold === undefined ? {} : { expr, highest: highestValueOf(threshold) },
+    ]),
+  );
 }
 
 function versioned(tree: readonly Source[], path: string, version: string): Source {

@@ -96,8 +96,12 @@ function fieldRows(schema: unknown, path: string): string[][] {
       return [own, ...fieldRows(inner, `${here}[]`)];
     }
     const below = fieldRows(field, here);
-    return below.length === 0 ? [own] : below;
+    return below.length === 0 ? [own, ...entryRows(field, here)] : below;
   });
+}
+
+function entryRows(map: unknown, path: string): string[][] {
+  return fieldRows(record(map)['additionalProperties'], `${path}.NAME`);
 }
 
 function valueOf(field: unknown): string {

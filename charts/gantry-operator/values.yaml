@@ -64,6 +64,10 @@ monitoring:
   podMonitor: Auto
   # A PrometheusRule with alert rules, likewise.
   prometheusRule: Auto
+  # Changes single alerts of the operator, by name: docs/guides/alerts.md. For example:
+  #   GantryCertificateExpiring: { threshold: 30, for: 1h, severity: critical }
+  #   GantryOperatorBlocked: { enabled: false }
+  alerts: {}
   # ConfigMaps with Grafana dashboards, of the operator and of all clusters on one page, for a Grafana
   # with the usual sidecar.
   dashboards: false

@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import type { Rule, TransitionRule } from '../schema/rule.ts';
-import { duration, oneOf, opaqueList } from '../schema/scalars.ts';
+import { duration, opaqueList } from '../schema/scalars.ts';
 import { issuerFields } from './sign-in.ts';
 
 const authFields = () => ({
@@ -117,26 +117,3 @@ export const clusterNetworkPolicyBlock = () =>
         'Who may reach the port with the metrics, in that form. When left out, everybody.',
     }),
   });
-
-const presence = (description: string) =>
-  oneOf(['Auto', 'Enabled', 'Disabled'], { default: 'Auto', description });
-
-export const monitoringBlock = () =>
-  block(
-    {
-      podMonitor: presence(
-        'A PodMonitor for its pods; Auto: if Kubernetes has that kind, which is checked repeatedly.',
-      ),
-      prometheusRule: presence(
-        'A PrometheusRule with its recording and alerting rules; Auto: likewise.',
-      ),
-      dashboards: Type.Boolean({
-        default: false,
-        description: 'A ConfigMap with a Grafana dashboard of it, labelled grafana_dashboard.',
-      }),
-    },
-    {
-      default: {},
-      description: 'What the monitoring stack is given, with the labels of the cluster.',
-    },
-  );

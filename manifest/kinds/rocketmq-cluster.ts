@@ -5,7 +5,7 @@
  */
 
 import Type, { type Static } from 'typebox';
-import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
+import { clusterAuthBlock, clusterNetworkPolicyBlock } from '../fields/access.ts';
 import { backupBlock, clusterRestoreBlock } from '../fields/backup.ts';
 import { bucketRules } from '../fields/bucket.ts';
 import { dashboardBlock, dashboardRules } from '../fields/dashboard.ts';
@@ -13,6 +13,7 @@ import { encryptionBlock } from '../fields/encryption.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
+import { monitoringBlock } from '../fields/monitoring.ts';
 import {
   dashboardGuard,
   EXTERNAL_LISTENER,

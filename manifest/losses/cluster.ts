@@ -99,7 +99,7 @@ export const clusterDecisions: Decisions = {
   restore: fields(restore),
   // A promotion needs an approval of its own.
   site: fields({ ...site, ...harmless('primary', 'generation', 'secretName') }, NO_SITE),
-  monitoring: fields(harmless('podMonitor', 'prometheusRule', 'dashboards')),
+  monitoring: fields(harmless('podMonitor', 'prometheusRule', 'alerts', 'dashboards')),
   telemetry: proxyTelemetry,
   networkPolicy: fields({
     enabled: policyEnabled,

@@ -236,6 +236,7 @@ export const conditionTypes = {
         'None is asked for, or the setting is `Auto` and their CRDs are not installed.',
       KindMissing: 'An object is `Enabled`, but its CRD is not installed; the message names it.',
       Refused: 'The API server refuses one; the message says why.',
+      InvalidAlert: 'A setting in `alerts` cannot be used; the message names it. All others apply.',
       Unknown: 'Nobody has looked yet, or the API server did not answer.',
     },
   },

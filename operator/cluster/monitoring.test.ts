@@ -142,3 +142,68 @@ test('a paused cluster keeps its monitoring objects and their condition', async 
   expect(made()).toHaveLength(2);
   expect(condition()).toMatchObject({ reason: 'Applied' });
 });
+
+describe('single alerts', () => {
+  interface Alert {
+    readonly alert?: string;
+    readonly expr: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+  }
+  const rules = (): Alert[] => {
+    const spec = world.find(prometheusRules, 'orders')?.spec as { groups: { rules: Alert[] }[] };
+    return spec.groups.flatMap((group) => group.rules);
+  };
+  const ruleOf = (name: string) => rules().find(({ alert }) => alert === name);
+
+  beforeEach(withAddOn);
+
+  test('change as the spec says, leave the others alone, and change back', async () => {
+    await cluster();
+    const usual = rules();
+    const alerts = {
+      GantryConsumerLag: { threshold: 3600, for: '1h', severity: 'critical' },
+      GantryDeadLetters: { enabled: false },
+      GantryDiskFull: { enabled: true },
+    } as const;
+    await cluster({ alerts });
+    expect(ruleOf('GantryConsumerLag')).toMatchObject({
+      expr: expect.stringContaining('> 3600 * 1000'),
+      for: '1h',
+      labels: { severity: 'critical' },
+    });
+    const except = (all: Alert[], ...names: string[]) =>
+      all.filter(({ alert = '' }) => !names.includes(alert));
+    expect(except(rules(), 'GantryConsumerLag')).toEqual(
+      except(usual, 'GantryConsumerLag', 'GantryDeadLetters'),
+    );
+    expect(condition()).toMatchObject({ status: 'True', reason: 'Applied' });
+    await cluster();
+    expect(rules()).toEqual(usual);
+  });
+
+  test.each([
+    ['GantryConsumerLags', { enabled: false }, 'no such alert; did you mean GantryConsumerLag?'],
+    ['DiskFull', { enabled: false }, 'no such alert; did you mean GantryDiskFull?'],
+    ['constructor', {}, 'there is no such alert'],
+    ['GantryOperatorDown', { for: '1m' }, "`monitoring.alerts` of the operator's chart"],
+    ['GantryBrokerDown', { threshold: 2 }, '.threshold: this alert has no threshold'],
+    ['GantryTenantNearLimit', { threshold: 101 }, '.threshold: it is 101 percent, limit is 100'],
+  ])('%s with %j is reported, and the other settings apply', async (name, tuning, message) => {
+    await cluster();
+    const usual = rules().filter(({ alert }) => alert !== 'GantryDeadLetters');
+    await cluster({ alerts: { [name]: tuning, GantryDeadLetters: { enabled: false } } });
+    expect(condition()).toMatchObject({ status: 'False', reason: 'InvalidAlert' });
+    expect(condition()?.message).toContain(`spec.monitoring.alerts.${name}`);
+    expect(condition()?.message).toContain(message);
+    expect(rules()).toEqual(usual);
+  });
+
+  test('link to the page that the operator was given', async () => {
+    const turns = { pauseMs: 0, isSupervised: false, window: '' };
+    reconciler = clusterReconciler(turns, 'gantry', 'ops', 'https://git.example/alerts.md');
+    await cluster();
+    expect(ruleOf('GantryDiskFull')?.annotations).toMatchObject({
+      runbook_url: 'https://git.example/alerts.md#gantrydiskfull',
+    });
+  });
+});

@@ -20,7 +20,13 @@ import {
   resources,
   sweep,
 } from '../kube/mod.ts';
-import { dashboardMap, podMonitor, prometheusRule } from '../monitoring/mod.ts';
+import {
+  dashboardMap,
+  podMonitor,
+  prometheusRule,
+  type RuleFacts,
+  unusedTunings,
+} from '../monitoring/mod.ts';
 import type { ServedKinds } from '../workload/served-kinds.ts';
 import { applyAll } from '../workload/stages.ts';
 
@@ -32,6 +38,8 @@ interface MonitoringPlan {
   readonly unwanted: readonly Resource[];
   /** Fields of the spec that need a kind that is not installed in this Kubernetes cluster. */
   readonly missing: readonly { readonly field: string; readonly kind: string }[];
+  /** Settings of single alerts that cannot be used. */
+  readonly unused: readonly string[];
 }
 
 /** The kinds that exist only if the Prometheus operator is installed. */
@@ -43,7 +51,7 @@ const addOns = [
 function planMonitoring(
   cluster: RocketMQCluster,
   served: readonly Resource[],
-  histories: readonly string[],
+  facts: RuleFacts,
 ): MonitoringPlan {
   const { monitoring } = cluster.spec;
   const wanted: Desired[] = [];
@@ -53,20 +61,20 @@ function planMonitoring(
     const mode = monitoring[field];
     if (served.includes(resource)) {
       if (mode === 'Disabled') unwanted.push(resource);
-      else wanted.push(render(cluster, histories));
+      else wanted.push(render(cluster, facts));
     } else if (mode === 'Enabled') {
       missing.push({ field: `spec.monitoring.${field}`, kind: resource.kind });
     }
   }
   if (monitoring.dashboards) wanted.push(dashboardMap(cluster));
   else unwanted.push(resources.configMaps);
-  return { wanted, unwanted, missing };
+  return { wanted, unwanted, missing, unused: unusedTunings(monitoring.alerts) };
 }
 
 export async function applyMonitoring(
   object: KubeObject,
   cluster: RocketMQCluster,
-  served: ServedKinds,
+  { served, runbookUrl }: { readonly served: ServedKinds; readonly runbookUrl: string | undefined },
   context: Context,
 ): Promise<MonitoringCondition> {
   try {
@@ -74,7 +82,8 @@ export async function applyMonitoring(
     for (const { resource } of addOns) {
       if (await served.has(resource, context)) known.push(resource);
     }
-    const plan = planMonitoring(cluster, known, historyGroups(object, context));
+    const histories = historyGroups(object, context);
+    const plan = planMonitoring(cluster, known, { histories, runbookUrl });
     const { configMap, managedMap } = dashboardNames(cluster.metadata);
     const kept = [securityNames(cluster.metadata).caBundle, configMap, managedMap];
     for (const resource of plan.unwanted) await sweep(context, object, resource, kept);
@@ -97,7 +106,7 @@ function historyGroups({ metadata }: KubeObject, { caches }: Context): string[] 
 }
 
 function conditionOf(
-  { wanted, missing }: MonitoringPlan,
+  { wanted, missing, unused }: MonitoringPlan,
   problems: readonly { readonly message: string }[],
   failures: readonly Error[],
 ): MonitoringCondition {
@@ -110,6 +119,7 @@ function conditionOf(
     );
     return monitoringCondition('False', 'KindMissing', each.join('\n'));
   }
+  if (unused.length > 0) return monitoringCondition('False', 'InvalidAlert', unused.join('\n'));
   if (wanted.length === 0) {
     return monitoringCondition('True', 'NothingWanted', 'nothing is asked for');
   }

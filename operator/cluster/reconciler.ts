@@ -61,12 +61,14 @@ interface Parts {
   readonly turns: TurnOptions;
   readonly images: string;
   readonly operatorNamespace: string | undefined;
+  readonly runbookUrl: string | undefined;
 }
 
 export function clusterReconciler(
   turns: TurnOptions,
   images = 'gantry',
   operatorNamespace?: string,
+  runbookUrl?: string,
 ): Reconciler<LiveCluster> {
   const served = new ServedKinds();
   return {
@@ -83,7 +85,7 @@ export function clusterReconciler(
     ],
     follows: [...managedFollows, followTenants((cluster) => [cluster])],
     reconcile: (object, context) =>
-      reconcile(object, { served, turns, images, operatorNamespace }, context),
+      reconcile(object, { served, turns, images, operatorNamespace, runbookUrl }, context),
   };
 }
 
@@ -182,12 +184,12 @@ async function keepAccess(
 async function keepExtras(
   object: LiveCluster,
   { manifest, isPaused, isDeleting, version }: Observed,
-  { served, images }: Parts,
+  { served, images, runbookUrl }: Parts,
   context: Context,
 ): Promise<{ readonly monitoring?: MonitoringCondition; readonly dashboard?: KeptDashboard }> {
   if (manifest === undefined || isPaused || isDeleting) return {};
   return {
-    monitoring: await applyMonitoring(object, manifest, served, context),
+    monitoring: await applyMonitoring(object, manifest, { served, runbookUrl }, context),
     dashboard: await keepDashboard({ object, served, context: { ...context, version } }, manifest, {
       images,
       hashingVersion: context.version,

@@ -1,15 +1,16 @@
 /** Alerts about the scheduled backups of a cluster, and about its keys. */
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 export const backupAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryBackupOverdue',
     severity: 'warning',
-    expr: `max by (namespace, gantry_cluster, node_id) (gantry_backup_overdue_seconds{${selector}}) > 1800`,
+    expr: `max by (namespace, gantry_cluster, node_id) (gantry_backup_overdue_seconds{${selector}}) > ${THRESHOLD}`,
     for: '1m',
+    threshold: { value: 1800, unit: 'seconds', of: 'the time since a backup was due' },
     summary: 'The last good backup of {{ $labels.node_id }} is too old.',
     description:
-      'The next one has been due for more than half an hour. Newer messages cannot be restored, and the brokers keep them until their disks fill up.',
+      'The next one is overdue. Newer messages cannot be restored, and the brokers keep them until their disks fill up.',
     action:
       'The condition `BackedUp` in `kubectl describe rocketmqcluster` says why backups fail: correct the Secret, the bucket or the network. If the folder belongs to another cluster, choose another prefix. Brokers try again every half minute. If nothing fails and `gantry_backup_written_bytes_total` grows, a large backup is still being copied. `gantry_backup_age_seconds` has the age of the last good one. See [backups](../guides/backup.md).',
   },

@@ -4,7 +4,7 @@ import { diskAlerts } from './disks.ts';
 import { withoutSlaves } from './masters.ts';
 import { proxyAlerts } from './proxies.ts';
 import { brokersDown, replicationAlerts } from './replication.ts';
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 import { siteAlerts, unlessStandby } from './sites.ts';
 import { transactionAlerts } from './transactions.ts';
 
@@ -72,7 +72,7 @@ const serviceAlerts = (selector: string, onlyOpen: string): AlertRule[] => [
     for: '15m',
     summary: 'Broker {{ $labels.pod }} takes no messages or gives none.',
     description:
-      '`brokerPermission` is {{ $value }} (2 write, 4 read) for a quarter of an hour. Somebody set it so, or a change has not ended.',
+      '`brokerPermission` is {{ $value }} (2 write, 4 read). Somebody set it so, or a change has not ended.',
     action:
       '`kubectl get brokerset` shows whether the operator removes this group: then consumers still have to read it, and `kubectl describe brokerset` names what is left. Otherwise undo it with `gantry admin broker config set brokerPermission=6 --broker NAME`.',
   },
@@ -82,8 +82,9 @@ const processAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryEventLoopBlocked',
     severity: 'warning',
-    expr: `nodejs_eventloop_lag_p99_seconds{${selector}, component=~"broker|controller|nameserver|proxy"} > 0.5`,
+    expr: `nodejs_eventloop_lag_p99_seconds{${selector}, component=~"broker|controller|nameserver|proxy"} > ${THRESHOLD} / 1000`,
     for: '10m',
+    threshold: { value: 500, unit: 'milliseconds', of: 'the delay of the event loop' },
     summary: '{{ $labels.pod }} stalls for {{ $value | humanizeDuration }}.',
     description: 'It lacks processor or memory: raise the requests and limits of `pod.resources`.',
     action:
@@ -92,8 +93,9 @@ const processAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryConnectionsNearLimit',
     severity: 'warning',
-    expr: `process_open_fds{${selector}, component=~"broker|controller|nameserver|proxy"} / process_max_fds{${selector}} > 0.8`,
+    expr: `process_open_fds{${selector}, component=~"broker|controller|nameserver|proxy"} / process_max_fds{${selector}} > ${THRESHOLD} / 100`,
     for: '10m',
+    threshold: { value: 80, unit: 'percent', of: 'the file descriptors in use' },
     summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors.',
     description: 'Without a free one it accepts no connection and opens no file.',
     action:
@@ -102,8 +104,9 @@ const processAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryMalformedInput',
     severity: 'warning',
-    expr: `sum by (namespace, gantry_cluster, pod) (rate(gantry_remoting_malformed_total{${selector}}[10m])) > 0.1`,
+    expr: `sum by (namespace, gantry_cluster, pod) (rate(gantry_remoting_malformed_total{${selector}}[10m])) > ${THRESHOLD} / 60`,
     for: '10m',
+    threshold: { value: 6, unit: 'count', of: 'such connections in a minute' },
     summary: 'Something that does not speak the protocol connects to {{ $labels.pod }}.',
     description:
       'A scanner, a health check or a client of another protocol; its connections are closed.',
@@ -117,10 +120,11 @@ const trafficAlerts = (selector: string): AlertRule[] => [
     alert: 'GantryConsumerLag',
     severity: 'warning',
     expr: unlessStandby(
-      `gantry:consumer_lag_milliseconds:max{${selector}} > 10 * 60 * 1000`,
+      `gantry:consumer_lag_milliseconds:max{${selector}} > ${THRESHOLD} * 1000`,
       selector,
     ),
     for: '10m',
+    threshold: { value: 600, unit: 'seconds', of: 'the age of the oldest unconsumed message' },
     summary: '{{ $labels.consumer_group }} is behind on {{ $labels.topic }}.',
     description:
       'Its oldest unconsumed message is {{ $value | humanize }} ms old. `gantry admin group describe` shows its members and queues; `group delete` removes a group that nobody needs any more.',
@@ -141,8 +145,9 @@ const trafficAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryClientsRefused',
     severity: 'warning',
-    expr: `sum by (namespace, gantry_cluster, pod, limit) (increase(gantry_limit_refusals_total{${selector}}[10m]) or increase(gantry_remoting_dropped_total{${selector}}[10m])) > 0`,
+    expr: `sum by (namespace, gantry_cluster, pod, limit) (increase(gantry_limit_refusals_total{${selector}}[10m]) or increase(gantry_remoting_dropped_total{${selector}}[10m])) > ${THRESHOLD}`,
     for: '15m',
+    threshold: { value: 0, unit: 'count', of: 'refusals in ten minutes' },
     summary: '{{ $labels.pod }} keeps refusing clients at the limit `{{ $labels.limit }}`.',
     description: 'A client misbehaves, or the server is too small for its clients.',
     action:
@@ -162,9 +167,14 @@ const trafficAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantrySlowRequests',
     severity: 'warning',
-    expr: `gantry:rpc_latency_milliseconds:p99_5m{${selector}} > 1000`,
+    expr: `gantry:rpc_latency_milliseconds:p99_5m{${selector}} > ${THRESHOLD}`,
     for: '10m',
-    summary: '1 % of the requests to {{ $labels.pod }} take more than a second.',
+    threshold: {
+      value: 1000,
+      unit: 'milliseconds',
+      of: 'the time within which 99 % of the requests end',
+    },
+    summary: '1 % of the requests to {{ $labels.pod }} are too slow.',
     description: 'Look at its processor, the delay of its event loop and its disk.',
     action:
       'The dashboard shows which requests. Slow sends with `SYNC_FLUSH`, or with several brokers in a group, wait for the slowest disk or the network between the brokers; others wait for the processor.',
@@ -185,8 +195,9 @@ const deadLetterAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryDeadLettersWaiting',
     severity: 'warning',
-    expr: `sum by (namespace, gantry_cluster, consumer_group) (max_over_time(gantry_dead_letters_waiting{${selector}}[5m])) > 0`,
+    expr: `sum by (namespace, gantry_cluster, consumer_group) (max_over_time(gantry_dead_letters_waiting{${selector}}[5m])) > ${THRESHOLD}`,
     for: '30m',
+    threshold: { value: 0, unit: 'count', of: 'waiting dead letters of a group' },
     summary: 'Dead letters of {{ $labels.consumer_group }} wait for a person.',
     description:
       'Nobody has resent or consumed them. The broker drops them after 30 days, or when dead letters take 5 % of its disk.',

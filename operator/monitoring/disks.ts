@@ -4,7 +4,7 @@
  */
 import { DISK_MARGINS, REMOVAL_SHOWN_MS, USUAL_REFUSE_RATIO } from '../../admin/mod.ts';
 import { withoutSlaves } from './masters.ts';
-import type { AlertRule, RecordingRule } from './rule.ts';
+import { type AlertRule, type RecordingRule, THRESHOLD } from './rule.ts';
 
 const POD = 'namespace, gantry_cluster, component, pod';
 const FORECAST_HOURS = 12;
@@ -41,8 +41,13 @@ const spaceAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryDiskFilling',
     severity: 'warning',
-    expr: nearRefusal(selector, DISK_MARGINS.filling),
+    expr: nearRefusal(selector, `${THRESHOLD} / 100`),
     for: '10m',
+    threshold: {
+      value: DISK_MARGINS.filling * 100,
+      unit: 'percent',
+      of: 'the part of the disk that is left until sends are refused',
+    },
     summary: 'The disk of {{ $labels.pod }} is {{ $value | humanizePercentage }} full.',
     description:
       'A broker frees only what all groups have read. If that is not enough, it refuses sends. Raise `storage.size` or lower `retentionHours`.',
@@ -52,8 +57,13 @@ const spaceAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryDiskAlmostFull',
     severity: 'critical',
-    expr: nearRefusal(selector, DISK_MARGINS.almostFull),
+    expr: nearRefusal(selector, `${THRESHOLD} / 100`),
     for: '2m',
+    threshold: {
+      value: DISK_MARGINS.almostFull * 100,
+      unit: 'percent',
+      of: 'the part of the disk that is left until sends are refused',
+    },
     summary: 'The disk of {{ $labels.pod }} is {{ $value | humanizePercentage }} full.',
     description: 'The broker will soon refuse sends. Raise `storage.size` now.',
     action:
@@ -115,8 +125,9 @@ const writingAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryFlushBehind',
     severity: 'warning',
-    expr: `rocketmq_storage_flush_behind_bytes{${selector}} > 256 * 1024 * 1024`,
+    expr: `rocketmq_storage_flush_behind_bytes{${selector}} > ${THRESHOLD} * 1024 * 1024`,
     for: '5m',
+    threshold: { value: 256, unit: 'MiB', of: 'the data that is not on the disk' },
     summary: '{{ $value | humanize1024 }}B of {{ $labels.pod }} are not on its disk.',
     description: 'A power cut would lose them: the disk is slower than the producers.',
     action:
@@ -124,7 +135,7 @@ const writingAlerts = (selector: string): AlertRule[] => [
   },
 ];
 
-function nearRefusal(selector: string, margin: number): string {
+function nearRefusal(selector: string, margin: number | string): string {
   const level = `gantry:disk_refuse:ratio{${selector}}${margin === 0 ? '' : ` - ${margin}`}`;
   return `gantry:disk_used:ratio{${selector}} > ${level}`;
 }

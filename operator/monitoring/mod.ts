@@ -3,7 +3,15 @@
  * formats of Prometheus and Grafana.
  */
 export { formatDashboard } from './dashboard.ts';
-export { dashboardMap, podMonitor, prometheusRule } from './objects.ts';
-export { ALERTS_PAGE, type AlertRule, formatGroup, type RuleGroup } from './rule.ts';
+export { dashboardMap, podMonitor, prometheusRule, type RuleFacts } from './objects.ts';
+export {
+  ALERTS_PAGE,
+  type AlertRule,
+  alertsIn,
+  formatGroups,
+  LOCAL_RUNBOOK_URL,
+  type RuleGroup,
+} from './rule.ts';
 export { clusterRules, dashboards, operatorRules } from './tables.ts';
 export { relabelings } from './target-labels.ts';
+export { highestValueOf, unusedTunings } from './tuning.ts';

@@ -2,12 +2,13 @@ import { readFileSync } from 'node:fs';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { componentObjects, readManifest } from '../../manifest/mod.ts';
+import { anchorOf } from '../../tools/markdown.ts';
 import { findMetrics } from '../../tools/tables.ts';
 import { dashboardOf } from './cluster-dashboard.ts';
 import { formatDashboard } from './dashboard.ts';
 import { selectorsIn } from './fixtures/promql.ts';
 import { dashboardMap, podMonitor, prometheusRule } from './objects.ts';
-import { ALERTS_PAGE, formatGroup } from './rule.ts';
+import { ALERTS_PAGE, formatGroups, queryOf, THRESHOLD } from './rule.ts';
 import { clusterRules, dashboards as ofAllClusters, operatorRules } from './tables.ts';
 import { TARGET_LABELS } from './target-labels.ts';
 
@@ -56,7 +57,7 @@ function wrongIn(expr: string): string[] {
 }
 
 describe('every metric in a query is exported by a component, with the labels of the query:', () => {
-  test.each(rules.map((rule) => ['alert' in rule ? rule.alert : rule.record, rule.expr]))(
+  test.each(rules.map((rule) => ['alert' in rule ? rule.alert : rule.record, queryOf(rule)]))(
     '%s',
     (_name, expr) => {
       expect(selectorsIn(expr)).not.toEqual([]);
@@ -83,7 +84,7 @@ describe('every metric in a query is exported by a component, with the labels of
 
 test('rules and the dashboard of a cluster select no series of another cluster', () => {
   const exprs = [
-    ...clusterRules(watched).flatMap((group) => group.rules.map(({ expr }) => expr)),
+    ...clusterRules(watched).flatMap((group) => group.rules.map(queryOf)),
     ...dashboardOf(watched).rows.flatMap((row) =>
       row.panels.flatMap(({ queries }) => queries.map(({ expr }) => expr)),
     ),
@@ -142,16 +143,32 @@ test('an alert has a unique name and describes the problem in whole sentences', 
   }
 });
 
-test('the page that alerts link to has a heading for each', () => {
-  const page = readFileSync(new URL(`../../${ALERTS_PAGE}`, import.meta.url), 'utf8');
-  const headings = [...page.matchAll(/^### (\w+)$/gm)].map(([, name]) => name);
-  expect(headings).toEqual(alerts.map(({ alert }) => alert));
+test('an alert has a threshold exactly if its query uses one, and users can write that value', () => {
+  for (const { alert, expr, threshold } of alerts) {
+    expect(expr.includes(THRESHOLD), alert).toBe(threshold !== undefined);
+    expect(Number.isInteger(threshold?.value ?? 0), alert).toBe(true);
+  }
+});
+
+test('the link of each alert leads to its own section, on a page of the documentation site', () => {
+  const links = formatGroups(ruleGroups)
+    .flatMap((group) => group.rules)
+    .flatMap((rule) => ('alert' in rule ? [[rule.alert, rule.annotations.runbook_url]] : []));
+  expect(links).toHaveLength(alerts.length);
+  for (const [alert, link = ''] of links) {
+    const { pathname, hash } = new URL(link);
+    const source = new URL(`../..${pathname.replace(/\.html$/, '.md')}`, import.meta.url);
+    const headings = [...readFileSync(source, 'utf8').matchAll(/^#+ (.+)$/gm)];
+    const found = headings.map(([, name = '']) => name).filter((it) => `#${anchorOf(it)}` === hash);
+    expect(found).toEqual([alert]);
+  }
 });
 
 test('a rule group has the format of Prometheus', () => {
   const [rule] = alerts;
   if (rule === undefined) throw new Error('There is no alert');
-  expect(formatGroup({ name: 'a', rules: [rule] })).toEqual({
+  const [group] = formatGroups([{ name: 'a', rules: [rule] }], 'https://docs.example/alerts');
+  expect(group).toEqual({
     name: 'a',
     rules: [
       {
@@ -163,6 +180,7 @@ test('a rule group has the format of Prometheus', () => {
           summary: rule.summary,
           description: rule.description,
           runbook: `${ALERTS_PAGE}#${rule.alert.toLowerCase()}`,
+          runbook_url: 'https://docs.example/alerts#gantrybrokerdown',
         },
       },
     ],

@@ -12,9 +12,10 @@ import {
 import { dashboardOf } from './cluster-dashboard.ts';
 import { formatDashboard } from './dashboard.ts';
 import type { WantedGroups } from './replication.ts';
-import { formatGroup } from './rule.ts';
+import { formatGroups } from './rule.ts';
 import { clusterRules } from './tables.ts';
 import { relabelings } from './target-labels.ts';
+import { tuneGroups } from './tuning.ts';
 
 /** Name of the port that serves `/metrics`, in the pods of all components. */
 const PORT = 'management';
@@ -67,12 +68,18 @@ interface PrometheusRule extends Head<'PrometheusRule'> {
   readonly spec: { readonly groups: readonly object[] };
 }
 
-/** `histories` names the read-only broker groups that only serve their old messages. */
+export interface RuleFacts {
+  /** The read-only broker groups that only serve their old messages. */
+  readonly histories?: readonly string[];
+  readonly runbookUrl?: string | undefined;
+}
+
 export function prometheusRule(
   cluster: Cluster,
-  histories: readonly string[] = [],
+  { histories, runbookUrl }: RuleFacts = {},
 ): PrometheusRule {
-  const groups = clusterRules(cluster.metadata, wantedGroups(cluster), histories).map(formatGroup);
+  const usual = clusterRules(cluster.metadata, wantedGroups(cluster), histories);
+  const groups = formatGroups(tuneGroups(usual, cluster.spec?.monitoring.alerts), runbookUrl);
   return { ...headOf(cluster, PROMETHEUS, 'PrometheusRule'), spec: { groups } };
 }
 

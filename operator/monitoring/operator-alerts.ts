@@ -2,7 +2,7 @@
  * Alerts about the operator. None is critical, because clusters keep serving while the operator is
  * down. During that time, clusters are not repaired, changed or created.
  */
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 export const operatorAlerts: readonly AlertRule[] = [
   {
@@ -32,9 +32,10 @@ export const operatorAlerts: readonly AlertRule[] = [
     severity: 'warning',
     expr: [
       'sum by (namespace, job, name) (rate(gantry_operator_reconciles_total{result="error"}[10m]))',
-      '/ sum by (namespace, job, name) (rate(gantry_operator_reconciles_total[10m])) > 0.2',
+      `/ sum by (namespace, job, name) (rate(gantry_operator_reconciles_total[10m])) > ${THRESHOLD} / 100`,
     ].join('\n'),
     for: '15m',
+    threshold: { value: 20, unit: 'percent', of: 'the reconciles that fail' },
     summary: '{{ $value | humanizePercentage }} of the reconciles of {{ $labels.name }} fail.',
     description:
       'Each is retried with growing delays. The events of the objects and the log of the operator say why.',
@@ -65,8 +66,9 @@ export const operatorAlerts: readonly AlertRule[] = [
   {
     alert: 'GantryCertificateExpiring',
     severity: 'warning',
-    expr: 'min by (namespace, job, cluster_namespace, cluster) (gantry_operator_certificate_expiry_timestamp_seconds) - time() < 14 * 86400',
+    expr: `min by (namespace, job, cluster_namespace, cluster) (gantry_operator_certificate_expiry_timestamp_seconds) - time() < ${THRESHOLD} * 86400`,
     for: '15m',
+    threshold: { value: 14, unit: 'days', of: 'the time until it expires' },
     summary:
       'The certificate of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}.',
     description:
@@ -77,8 +79,9 @@ export const operatorAlerts: readonly AlertRule[] = [
   {
     alert: 'GantryOperatorBehind',
     severity: 'warning',
-    expr: 'max by (namespace, job, name) (workqueue_depth{component="operator"}) > 50',
+    expr: `max by (namespace, job, name) (workqueue_depth{component="operator"}) > ${THRESHOLD}`,
     for: '15m',
+    threshold: { value: 50, unit: 'count', of: 'waiting objects of one kind' },
     summary: '{{ $value }} objects of {{ $labels.name }} wait for the operator.',
     description: 'It does more than it can: raise `concurrency` and its processor, or split it.',
     action:
@@ -87,8 +90,9 @@ export const operatorAlerts: readonly AlertRule[] = [
   {
     alert: 'GantryOperatorBlocked',
     severity: 'warning',
-    expr: 'nodejs_eventloop_lag_p99_seconds{component="operator"} > 0.5',
+    expr: `nodejs_eventloop_lag_p99_seconds{component="operator"} > ${THRESHOLD} / 1000`,
     for: '10m',
+    threshold: { value: 500, unit: 'milliseconds', of: 'the delay of the event loop' },
     summary: '{{ $labels.pod }} stalls for {{ $value | humanizeDuration }}.',
     description: 'It lacks processor or memory: raise the requests and limits of `resources`.',
     action: 'Raise the requests and limits of `resources` in the values of its chart.',
@@ -96,9 +100,10 @@ export const operatorAlerts: readonly AlertRule[] = [
   {
     alert: 'GantryOperatorBlind',
     severity: 'warning',
-    expr: 'max by (namespace, job, resource) (gantry_operator_watch_silence_seconds) > 600',
+    expr: `max by (namespace, job, resource) (gantry_operator_watch_silence_seconds) > ${THRESHOLD}`,
     for: '5m',
-    summary: 'The operator has heard nothing of {{ $labels.resource }} for ten minutes.',
+    threshold: { value: 600, unit: 'seconds', of: 'the silence of the API server' },
+    summary: 'The operator has heard nothing of {{ $labels.resource }} for too long.',
     description: 'It lists them every five minutes at least: the API server does not answer it.',
     action:
       'Look at the API server, and at network policies between the two. A restart of the operator opens new connections.',

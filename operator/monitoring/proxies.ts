@@ -1,6 +1,6 @@
 /** The alerts and the dashboard row about proxies. `selector` selects the series of a cluster. */
 import type { Dashboard, Panel } from './dashboard.ts';
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 /** Excludes codes that healthy clients get all the time, e.g. when a receive finds no messages. */
 const ERRORS =
@@ -38,8 +38,9 @@ export const proxyAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryProxyErrors',
     severity: 'warning',
-    expr: `${callRate(POD, selector, SERVER_ERRORS)} / ${callRate(POD, selector)} > 0.05`,
+    expr: `${callRate(POD, selector, SERVER_ERRORS)} / ${callRate(POD, selector)} > ${THRESHOLD} / 100`,
     for: '10m',
+    threshold: { value: 5, unit: 'percent', of: 'the calls that fail' },
     summary: '{{ $value | humanizePercentage }} of the calls to {{ $labels.pod }} fail.',
     description: 'They end with an internal error or a timeout. Mistakes of clients do not count.',
     action:

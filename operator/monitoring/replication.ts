@@ -4,7 +4,7 @@
  * update.
  */
 import type { Dashboard, Panel } from './dashboard.ts';
-import type { AlertRule, RecordingRule } from './rule.ts';
+import { type AlertRule, type RecordingRule, THRESHOLD } from './rule.ts';
 
 export interface WantedGroups {
   /** A regular expression for the names of the groups. */
@@ -73,11 +73,12 @@ const masterAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryFrequentElections',
     severity: 'warning',
-    expr: `${elections(selector, '30m', 'former_master="lost"')} >= 3 or ${elections(selector, '30m')} >= 10`,
+    expr: `${elections(selector, '30m', 'former_master="lost"')} >= ${THRESHOLD} or ${elections(selector, '30m')} >= 10`,
     for: '0m',
+    threshold: { value: 3, unit: 'count', of: 'lost masters in half an hour' },
     summary: 'Broker group {{ $labels.broker_group }} changes its master again and again.',
     description:
-      'Within half an hour it has lost its master three times, or has had ten elections of any kind. Each one makes senders wait.',
+      'Within half an hour it has lost its master too often, or has had ten elections of any kind. Each one makes senders wait.',
     action:
       'The log of the leading controller says why under `Lost a broker`. Masters that end: look for `OOMKilled` in `kubectl describe pod`. Masters that are silent: they lack processor time, or the network to the controllers fails. Masters that hand over although nobody replaces their pods: their log names a full or stalled disk.',
   },
@@ -118,8 +119,9 @@ const replicaAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryReplicationLag',
     severity: 'warning',
-    expr: `gantry:replication_lag_bytes:max{${selector}} > 64 * 1024 * 1024`,
+    expr: `gantry:replication_lag_bytes:max{${selector}} > ${THRESHOLD} * 1024 * 1024`,
     for: '10m',
+    threshold: { value: 64, unit: 'MiB', of: 'the data that a replica lacks' },
     summary:
       'A replica of group {{ $labels.broker_group }} is {{ $value | humanize1024 }}B behind.',
     description:

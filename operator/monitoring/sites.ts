@@ -1,6 +1,6 @@
 /** The alerts and the dashboard row of a cluster with two sites. Both sites get all of them. */
 import type { Dashboard } from './dashboard.ts';
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 const CLUSTER = 'namespace, gantry_cluster';
 const GROUP = `${CLUSTER}, broker_group`;
@@ -11,11 +11,12 @@ export const siteAlerts = (selector: string): AlertRule[] => [
     alert: 'GantryStandbyBehind',
     severity: 'warning',
     // Fires unless the lag is known to be small, so it also fires if the lag is unknown.
-    expr: `${groupsIn('.+', selector)} unless on (${GROUP}) gantry_standby_lag_seconds{${selector}} < 60`,
+    expr: `${groupsIn('.+', selector)} unless on (${GROUP}) gantry_standby_lag_seconds{${selector}} < ${THRESHOLD}`,
     for: '3m',
+    threshold: { value: 60, unit: 'seconds', of: 'the age of the copy' },
     summary: 'The standby of {{ $labels.broker_group }} is not current.',
     description:
-      'Its copy is more than a minute old, or it has none, or no elected broker. A disaster now would lose what it lacks.',
+      'Its copy is too old, or it has none, or no elected broker. A disaster now would lose what it lacks.',
     action: `\`gantry admin site status\` at each site says why. If the other site does not answer, check its brokers and controllers, the network and the certificates. If the bytes behind fall, wait. If they grow, the link or \`site.bytesPerSecond\` is slower than the producers. If the primary is lost, see [After a disaster](${GUIDE}#after-a-disaster).`,
   },
   {

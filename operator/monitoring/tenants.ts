@@ -1,6 +1,6 @@
 /** The alert and the panels about tenants. Each master reports the usage of the whole cluster. */
 import type { Dashboard } from './dashboard.ts';
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 const LIMIT = 'namespace, gantry_cluster, tenant, limit';
 
@@ -11,9 +11,10 @@ export const tenantAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryTenantNearLimit',
     severity: 'warning',
-    expr: `${usedPart(selector)} > 0.9`,
+    expr: `${usedPart(selector)} > ${THRESHOLD} / 100`,
     for: '15m',
-    summary: 'Tenant {{ $labels.tenant }} uses more than 90% of its limit `{{ $labels.limit }}`.',
+    threshold: { value: 90, unit: 'percent', of: 'the used part of a limit' },
+    summary: 'Tenant {{ $labels.tenant }} is near its limit `{{ $labels.limit }}`.',
     description: 'At the limit, the tenant keeps what it has, and requests for more are refused.',
     action:
       'Ask its team to use less, or raise the limit. [Quotas](../guides/quotas.md#limits-of-tenants) says what each limit counts.',

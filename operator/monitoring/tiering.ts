@@ -1,7 +1,7 @@
 /** The alerts and the dashboard row of tiered storage. */
 import type { Dashboard, Panel } from './dashboard.ts';
 import { withoutSlaves } from './masters.ts';
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 const GUIDE = '../guides/tiered-storage.md#when-the-bucket-fails';
 const POD = 'namespace, gantry_cluster, pod';
@@ -10,8 +10,9 @@ export const tieringAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryTierUploadOverdue',
     severity: 'warning',
-    expr: withoutSlaves(`gantry_tier_overdue_seconds{${selector}} > 900`, selector),
+    expr: withoutSlaves(`gantry_tier_overdue_seconds{${selector}} > ${THRESHOLD}`, selector),
     for: '1m',
+    threshold: { value: 900, unit: 'seconds', of: 'the time that a file waits for its upload' },
     summary: '{{ $labels.pod }} is behind with its uploads to tiered storage.',
     description:
       'A file of its log has waited for {{ $value | humanizeDuration }}. The brokers keep what is not uploaded, and refuse messages when their disks are full.',

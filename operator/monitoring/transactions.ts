@@ -1,5 +1,5 @@
 /** Alerts about transactions that nobody decides. Only masters report them. */
-import type { AlertRule } from './rule.ts';
+import { type AlertRule, THRESHOLD } from './rule.ts';
 
 const TOPIC = 'namespace, gantry_cluster, topic';
 const GUIDE = '[Transactions](../guides/operating.md#transactions)';
@@ -8,8 +8,9 @@ export const transactionAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryTransactionUndecided',
     severity: 'warning',
-    expr: `max by (${TOPIC}) (gantry_transaction_oldest_open_seconds{${selector}}) > 1800`,
+    expr: `max by (${TOPIC}) (gantry_transaction_oldest_open_seconds{${selector}}) > ${THRESHOLD}`,
     for: '0m',
+    threshold: { value: 1800, unit: 'seconds', of: 'the age of the oldest open transaction' },
     summary:
       'A transaction in {{ $labels.topic }} has been open for {{ $value | humanizeDuration }}.',
     description:

@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { LOCAL_RUNBOOK_URL } from '../../operator/monitoring/mod.ts';
 import type { Source } from '../architecture.ts';
 import { readTree, root } from '../tree.ts';
 import { findProblems } from './check.ts';
@@ -13,7 +14,8 @@ import { sidebarOf } from './navigation.ts';
 import { isAsset, pagesOf } from './pages.ts';
 import { serveSite } from './serve.ts';
 
-const PORT = 4173;
+/** By default, alerts link to the site that this script serves. */
+const PORT = Number(new URL(LOCAL_RUNBOOK_URL).port);
 /**
  * The generator writes temporary files beside its settings. So the settings that it finds are in a
  * folder that Git ignores, where checks of the tree that run at the same time do not look.

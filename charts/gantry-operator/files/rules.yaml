@@ -12,6 +12,7 @@ groups:
           description: Clusters serve on; nothing is repaired and no change is carried
             out. Look at its Deployment.
           runbook: docs/reference/alerts.md#gantryoperatordown
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryoperatordown
       - alert: GantryOperatorNotLeading
         expr: max by (namespace, job) (gantry_operator_leading) == 0
         for: 5m
@@ -22,13 +23,14 @@ groups:
           description: "They run and wait for the lease: somebody else holds it, or they
             may not write it. Their log says which."
           runbook: docs/reference/alerts.md#gantryoperatornotleading
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryoperatornotleading
       - alert: GantryReconcileFailing
         expr: >-
           sum by (namespace, job, name)
           (rate(gantry_operator_reconciles_total{result="error"}[10m]))
 
           / sum by (namespace, job, name)
-          (rate(gantry_operator_reconciles_total[10m])) > 0.2
+          (rate(gantry_operator_reconciles_total[10m])) > 20 / 100
         for: 15m
         labels:
           severity: warning
@@ -38,6 +40,7 @@ groups:
           description: Each is retried with growing delays. The events of the objects and
             the log of the operator say why.
           runbook: docs/reference/alerts.md#gantryreconcilefailing
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryreconcilefailing
       - alert: GantryReconcileStuck
         expr: max by (namespace, job, name)
           (workqueue_longest_running_processor_seconds{component="operator"}) >
@@ -50,6 +53,7 @@ groups:
           description: Its deadline is two minutes. The log has the object; a restart is
             harmless.
           runbook: docs/reference/alerts.md#gantryreconcilestuck
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryreconcilestuck
       - alert: GantryObjectsStalled
         expr: max by (namespace, job, resource, reason)
           (gantry_operator_stalled_objects) > 0
@@ -62,6 +66,7 @@ groups:
           description: The operator does nothing more for them until somebody changes
             them. Their condition `Stalled` says what is wrong.
           runbook: docs/reference/alerts.md#gantryobjectsstalled
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryobjectsstalled
       - alert: GantryCertificateExpiring
         expr: min by (namespace, job, cluster_namespace, cluster)
           (gantry_operator_certificate_expiry_timestamp_seconds) - time() < 14 *
@@ -75,6 +80,7 @@ groups:
           description: After that time its servers cannot call each other, and clients
             that verify them cannot connect.
           runbook: docs/reference/alerts.md#gantrycertificateexpiring
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantrycertificateexpiring
       - alert: GantryOperatorBehind
         expr: max by (namespace, job, name) (workqueue_depth{component="operator"}) > 50
         for: 15m
@@ -85,8 +91,9 @@ groups:
           description: "It does more than it can: raise `concurrency` and its processor,
             or split it."
           runbook: docs/reference/alerts.md#gantryoperatorbehind
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryoperatorbehind
       - alert: GantryOperatorBlocked
-        expr: nodejs_eventloop_lag_p99_seconds{component="operator"} > 0.5
+        expr: nodejs_eventloop_lag_p99_seconds{component="operator"} > 500 / 1000
         for: 10m
         labels:
           severity: warning
@@ -95,6 +102,7 @@ groups:
           description: "It lacks processor or memory: raise the requests and limits of
             `resources`."
           runbook: docs/reference/alerts.md#gantryoperatorblocked
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryoperatorblocked
       - alert: GantryOperatorBlind
         expr: max by (namespace, job, resource) (gantry_operator_watch_silence_seconds)
           > 600
@@ -102,11 +110,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The operator has heard nothing of {{ $labels.resource }} for ten
-            minutes.
+          summary: The operator has heard nothing of {{ $labels.resource }} for too long.
           description: "It lists them every five minutes at least: the API server does not
             answer it."
           runbook: docs/reference/alerts.md#gantryoperatorblind
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryoperatorblind
       - alert: GantryOperatorForbidden
         expr: sum by (namespace, job, method)
           (rate(gantry_operator_api_request_duration_seconds_count{method!="GET",
@@ -119,3 +127,4 @@ groups:
           description: "It lacks a right: compare its Roles with those of this version’s
             chart. Its log names the resource."
           runbook: docs/reference/alerts.md#gantryoperatorforbidden
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryoperatorforbidden

@@ -1,3 +1,4 @@
+{{- include "gantry-operator.checkAlerts" . }}
 {{- if include "gantry-operator.monitored" (dict "mode" .Values.monitoring.prometheusRule "kind" "PrometheusRule" "context" .) }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -10,5 +11,6 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/rules.yaml" | nindent 2 }}
+  groups:
+    {{- include "gantry-operator.ruleGroups" . | nindent 4 }}
 {{- end }}

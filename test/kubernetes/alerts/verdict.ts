@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
 import {
+  alertsIn,
   clusterRules,
-  formatGroup,
+  formatGroups,
   operatorRules,
-  type RuleGroup,
 } from '../../../operator/monitoring/mod.ts';
 import { root } from '../../../tools/tree.ts';
 import type { Recording } from './recording.ts';
@@ -21,17 +21,14 @@ const ofCluster = clusterRules({
   name: CLUSTER.gantry_cluster,
 });
 const groups = [...ofCluster, ...operatorRules];
-export const clusterAlertNames: readonly string[] = alertsIn(ofCluster);
-export const operatorAlertNames: readonly string[] = alertsIn(operatorRules);
-
-function alertsIn(some: readonly RuleGroup[]): string[] {
-  const rules = some.flatMap((group) => group.rules);
-  return rules.flatMap((rule) => ('alert' in rule ? [rule.alert] : []));
-}
+export const clusterAlertNames: readonly string[] = alertsIn(ofCluster).map(({ alert }) => alert);
+export const operatorAlertNames: readonly string[] = alertsIn(operatorRules).map(
+  ({ alert }) => alert,
+);
 
 /** Alerts that fired at any time of the recording, each once. */
 export function firedIn(recording: Recording): Promise<string[]> {
-  return evaluate(recording, groups.map(formatGroup));
+  return evaluate(recording, formatGroups(groups));
 }
 
 /** The queries that return no number at any time of the recording. */

@@ -40,6 +40,7 @@ const others: Readonly<Record<string, readonly unknown[]>> = {
   endpoint: [`http://${NOBODY}`],
   trustedProxies: [['10.244.0.0/16', 'fd00::/64']],
   roleArn: ['arn:aws:iam::1:role/other'],
+  'monitoring.alerts': [{ GantryConsumerLag: { threshold: 60 } }],
   version: ['1.2.3'],
   image: ['gantry:other', 'other'],
 };

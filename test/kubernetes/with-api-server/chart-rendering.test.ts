@@ -5,6 +5,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { loadConfig } from '../../../config/mod.ts';
 import { readManifest } from '../../../manifest/mod.ts';
 import { operatorSchema } from '../../../operator/mod.ts';
+import { formatGroups, operatorRules } from '../../../operator/monitoring/mod.ts';
 import { deployedOperator } from '../../../tools/charts/deploy.ts';
 import { operatorChart } from '../../../tools/charts.ts';
 import { readTree, root } from '../../../tools/tree.ts';
@@ -168,7 +169,47 @@ describe('the operator', () => {
     expect(without).not.toContain('ClusterRole');
   });
 
+  test('changes single alerts, and leaves the others as they are', async () => {
+    const rulesOf = async (...values: readonly string[]) => {
+      const objects = await render(OPERATOR, ...PROMETHEUS, ...set(...values));
+      const spec = objects.find(({ kind }) => kind === 'PrometheusRule')?.['spec'];
+      return (spec as { groups: { rules: { alert: string }[] }[] }).groups[0]?.rules ?? [];
+    };
+    const usual = await rulesOf();
+    expect(usual).toEqual(formatGroups(operatorRules)[0]?.rules);
+    const tuned = await rulesOf(
+      'monitoring.alerts.GantryOperatorDown.enabled=false',
+      'monitoring.alerts.GantryOperatorBehind.threshold=0',
+      'monitoring.alerts.GantryOperatorBehind.for=1h',
+      'monitoring.alerts.GantryOperatorBehind.severity=critical',
+    );
+    const changed = {
+      expr: expect.stringMatching(/workqueue_depth.* > 0$/),
+      for: '1h',
+      labels: { severity: 'critical' },
+    };
+    expect(tuned).toEqual(
+      usual
+        .filter(({ alert }) => alert !== 'GantryOperatorDown')
+        .map((rule) => (rule.alert === 'GantryOperatorBehind' ? { ...rule, ...changed } : rule)),
+    );
+  });
+
+  test('gives its own alerts and those of clusters the same page', async () => {
+    const url = 'https://git.example/docs/reference/alerts.md';
+    const objects = await render(OPERATOR, ...PROMETHEUS, ...set(`options.runbookUrl=${url}`));
+    expect(objects.find(({ kind }) => kind === 'PrometheusRule')?.['spec']).toEqual({
+      groups: formatGroups(operatorRules, url),
+    });
+    expect(argumentsOf(objects)).toContain(`runbookUrl=${url}`);
+  });
+
   test.each([
+    ['a misspelt alert', 'monitoring.alerts.GantryOperatorDwn.for=1m', 'has no such alert, only'],
+    ['a misspelt setting', 'monitoring.alerts.GantryOperatorDown.fro=1m', "'fro' not allowed"],
+    ['a needless threshold', 'monitoring.alerts.GantryOperatorDown.threshold=1', 'no threshold'],
+    ['101 %', 'monitoring.alerts.GantryReconcileFailing.threshold=101', 'limit is 100'],
+    ['a page without a host', 'options.runbookUrl=docs/alerts.md', 'does not match pattern'],
     ['a value that does not exist', 'watch.namespace=a', "'namespace' not allowed"],
     ['all namespaces and some', 'watch.allNamespaces=true,watch.namespaces={a}', 'maxItems'],
     ['a namespace that cannot be', 'watch.namespaces={A_b}', 'does not match pattern'],
@@ -206,6 +247,7 @@ describe('the cluster', () => {
   test.each([
     ['monitoring.dashboards=true', { monitoring: { dashboards: true } }],
     ['monitoring.podMonitor=Disabled', { monitoring: { podMonitor: 'Disabled' } }],
+    ['monitoring.alerts.A.threshold=5', { monitoring: { alerts: { A: { threshold: 5 } } } }],
     ['tls.mode=Permissive', { tls: { mode: 'Permissive' } }],
     ['controller.storage.size=2Gi', { controller: { storage: { size: '2Gi' } } }],
     ['external.type=LoadBalancer', { external: { type: 'LoadBalancer' } }],

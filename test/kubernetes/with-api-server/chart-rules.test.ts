@@ -14,8 +14,10 @@ import { stringify } from 'yaml';
 import {
   ALERTS_PAGE,
   type AlertRule,
+  alertsIn,
   clusterRules,
-  formatGroup,
+  formatGroups,
+  LOCAL_RUNBOOK_URL,
   operatorRules,
 } from '../../../operator/monitoring/mod.ts';
 import { root } from '../../../tools/tree.ts';
@@ -25,7 +27,7 @@ import { broker, type Case, cluster, MiB, series } from '../alerts/written-serie
 
 const run = promisify(execFile);
 const ruleGroups = [...clusterRules({ namespace: 'mq', name: 'orders' }), ...operatorRules];
-const alerts = ruleGroups.flatMap(({ rules }) => rules).filter((rule) => 'alert' in rule);
+const alerts = alertsIn(ruleGroups);
 
 const nameServer = { ...cluster, component: 'nameserver', pod: 'orders-nameserver-0' };
 const proxy = { ...cluster, component: 'proxy', pod: 'orders-proxy-a' };
@@ -382,7 +384,7 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
 
 const folder = mkdtempSync(join(tmpdir(), 'gantry-rules-'));
 const file = join(folder, 'rules.yaml');
-writeFileSync(file, stringify({ groups: ruleGroups.map(formatGroup) }));
+writeFileSync(file, stringify({ groups: formatGroups(ruleGroups) }));
 let promtool = '';
 
 beforeAll(async () => {
@@ -420,6 +422,7 @@ async function verdict(rule: AlertRule, one: Case): Promise<string> {
       summary: filledIn(rule.summary, one),
       description: filledIn(rule.description, one),
       runbook: `${ALERTS_PAGE}#${rule.alert.toLowerCase()}`,
+      runbook_url: `${LOCAL_RUNBOOK_URL}#${rule.alert.toLowerCase()}`,
     },
   };
   const text = stringify({

@@ -94,6 +94,7 @@ const leftOut = byForm({
     'test/grpc-clients/{canary/release,gateways,slow-consumer}.test.ts',
     // `make test-kubernetes` runs these, except `add-ons`.
     'test/kubernetes/campaigns/{fifty-clusters,generated-specs,large-cluster,ledger}.test.ts',
+    'test/kubernetes/campaigns/left-out-fields.test.ts',
     'test/kubernetes/with-api-server/{add-ons,api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-api-server/{chart-install,crd-age,external,kubectl-plugin}.test.ts',
     'test/kubernetes/with-api-server/{api-versions,nameserver-change,older-crds,replication-rules}.test.ts',

@@ -32,12 +32,12 @@ import {
   type Loss,
   lossesOf,
   ordered,
-  removed,
   told,
   turnedOff,
   turnedOn,
   type Values,
 } from './decision.ts';
+import { peersOpened, rangesOpened } from './peers.ts';
 
 /** The blocks of components have no defaults, so the finished components are judged instead. */
 export const COMPONENT_BLOCKS = {
@@ -90,10 +90,7 @@ export const clusterDecisions: Decisions = {
   }),
   external: fields({
     ...harmless('type', 'host', 'ports', 'annotations', 'trafficPolicy'),
-    sourceRanges: (change) =>
-      change.specs.now['external'] === undefined
-        ? undefined
-        : removed('all addresses may connect')(change),
+    sourceRanges: rangesOpened,
     allowUnauthenticated,
   }),
   restore: fields(restore),
@@ -103,9 +100,9 @@ export const clusterDecisions: Decisions = {
   telemetry: proxyTelemetry,
   networkPolicy: fields({
     enabled: policyEnabled,
-    clients: removed('more pods may reach the ports of clients'),
-    monitoring: removed('all pods may read the metrics'),
-    dashboard: removed('more pods may reach the dashboard'),
+    clients: peersOpened('more pods may reach the ports of clients'),
+    monitoring: peersOpened('more pods may read the metrics'),
+    dashboard: peersOpened('more pods may reach the dashboard'),
   }),
   allowedNamespaces: 'harmless',
   deletionPolicy: ordered(['Delete', 'Retain'], 'volumes are deleted with the cluster'),

@@ -67,9 +67,9 @@ const full = {
 
 test('a short manifest names each thing that it would strip, once', () => {
   expect(lossesOf('RocketMQCluster', full, { brokerSets: [{ name: 'main' }] })).toEqual([
-    'spec.backup: no more backups are taken',
     'spec.tls.mode: Enforcing → Disabled: connections need no TLS',
     'spec.auth.enabled: true → left out: whoever reaches the cluster may send, read and delete',
+    'spec.backup: no more backups are taken',
     'spec.brokerSets[main].replicas: 3 → 1: each message has fewer copies',
     'spec.brokerSets[main].retentionHours: 2160 → 72: older messages are deleted',
   ]);
@@ -110,6 +110,36 @@ test.each<[string, object]>([
 ])('%s is no loss', (_, change) => {
   const now = JSON.parse(JSON.stringify({ ...full, ...change })) as object;
   expect(lossesOf('RocketMQCluster', full, now)).toEqual([]);
+});
+
+const shop = { podSelector: { matchLabels: { app: 'shop' } } };
+const team = { namespaceSelector: { matchLabels: { team: 'a' } } };
+
+test.each<[object[], object[], number]>([
+  [[shop], [shop, team], 0],
+  [[shop], [], 0],
+  [[team], [{ ...team, ...shop }], 0],
+  [[shop], [{ podSelector: {} }], 1],
+  [[shop], [{ ...shop, namespaceSelector: {} }], 1],
+  [[{ ...team, ...shop }], [team], 1],
+  [[shop], [shop, { namespaceSelector: {} }], 1],
+  [[shop], [shop, { ipBlock: { cidr: '0.0.0.0/0' } }], 1],
+])('clients from %j to %j have %i losses', (before, now, count) => {
+  const of = (clients: object[]) => ({ ...full, networkPolicy: { enabled: true, clients } });
+  expect(lossesOf('RocketMQCluster', of(before), of(now))).toHaveLength(count);
+});
+
+test.each<[string[] | undefined, number]>([
+  [['192.0.2.0/24', '198.51.100.0/24'], 0],
+  [['0.0.0.0/0'], 1],
+  [[], 1],
+  [undefined, 1],
+])('the source ranges %j have %i losses', (ranges, count) => {
+  const of = (sourceRanges?: string[]) => ({
+    ...full,
+    external: { type: 'LoadBalancer', ...(sourceRanges && { sourceRanges }) },
+  });
+  expect(lossesOf('RocketMQCluster', of(['192.0.2.0/24']), of(ranges))).toHaveLength(count);
 });
 
 test.each<[object, object, number]>([

@@ -1,5 +1,5 @@
 /** The commands of `gantry`. The code of a command is loaded only when it runs. */
-import { Command, Option } from 'commander';
+import { Command, Option, type ParseOptionsResult } from 'commander';
 import { DEFAULT_NAME_SERVER, DEFAULT_STATE, ownVersion, PLUGIN } from '../command/mod.ts';
 import { addAdmin } from './admin/commands.ts';
 import { addBackups } from './backup-commands.ts';
@@ -16,8 +16,16 @@ const stateOption = () =>
 const outputOption = () =>
   new Option('-o, --output <form>', 'how to print it').choices(['table', 'json']).default('table');
 
+/** Reads its own options anywhere, but leaves a line of `kubernetes` whole: `admin` passes it on. */
+class Gantry extends Command {
+  override parseOptions(words: string[]): ParseOptionsResult {
+    this.enablePositionalOptions(words[0] === 'kubernetes');
+    return super.parseOptions(words);
+  }
+}
+
 export function program(): Command {
-  const gantry = new Command('gantry')
+  const gantry = new Gantry('gantry')
     .description("A messaging cluster that speaks Apache RocketMQ 5's protocols.")
     .version(ownVersion(), '-v, --version')
     .exitOverride()

@@ -49,6 +49,16 @@ test('options after the cluster of `admin` belong to the command that runs there
   expect(await lastCall(program(), `kubernetes -n mq ${words}`)).toMatch(expected);
 });
 
+test.each(['-o json', '--output=json', '--help', '-v', '--version', '--context far'])(
+  '`admin` passes %s on, also when no option stands before it',
+  async (option) => {
+    const words = `admin orders topic list ${option}`;
+    const expected = new RegExp(` -- gantry admin topic list --nameserver \\S+ ${option}$`);
+    expect(await lastCall(program(), `kubernetes ${words}`)).toMatch(expected);
+    expect(await lastCall(kubectlPlugin(), words)).toMatch(expected);
+  },
+);
+
 test.each([
   ['restart --all', "unknown option '--all'"],
   ['restart -- --all', 'Expected a name of small letters'],

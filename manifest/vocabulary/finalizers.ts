@@ -10,7 +10,7 @@ export const finalizers = {
   teardown: {
     name: 'gantrymq.io/teardown',
     kind: 'RocketMQCluster',
-    doc: 'Releases topics and groups, then removes broker sets before name servers.',
+    doc: 'Removes broker sets before name servers. Topics, groups, users and tenants lose their finalizers.',
   },
   drain: {
     name: 'gantrymq.io/drain',

@@ -6,7 +6,7 @@ import type { StatedCondition, TopicStatus } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
 import { type EntityPlan, isFinalizerDrop, SOON_MS } from '../topics-and-groups/actions.ts';
 import type { BrokerView, Observed } from '../topics-and-groups/observe.ts';
-import { planEntity } from '../topics-and-groups/plan.ts';
+import { isClusterGone, planEntity } from '../topics-and-groups/plan.ts';
 import type { LeavingPlan } from './leaving.ts';
 import { differences, withFixedAttributes } from './settings.ts';
 import type { Shrink } from './shrink.ts';
@@ -29,7 +29,9 @@ export function planTopic(
   const plan = planShrinking(observed, shrink);
   const { actions, status } = leaving;
   const isEnding = plan.phase === 'Deleting' && leaving.isReopening !== true;
-  if (plan.phase === 'Failed' || isEnding || status.length === 0) return { ...plan, leaving };
+  if (plan.phase === 'Failed' || isEnding || isClusterGone(observed) || status.length === 0) {
+    return { ...plan, leaving };
+  }
   const pollMs = actions.length > 0 ? SOON_MS : CONSUMER_POLL_MS;
   return {
     ...plan,

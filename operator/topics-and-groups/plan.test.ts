@@ -85,6 +85,14 @@ describe('an object that stays', () => {
     expect(kinds({ hasFinalizer: true })).toEqual(['DropFinalizer']);
   });
 
+  test.each(['missing', 'deleting'] as const)('has no finalizer if its cluster is %s', (state) => {
+    const alone = { cluster: { state, shown: 'x/y' }, wantsFinalizer: true };
+    const unusable = { reason: 'InvalidSpec', message: 'no' } as const;
+    expect(kinds({ ...alone, hasFinalizer: true })).toEqual(['DropFinalizer']);
+    expect(kinds({ ...alone, hasFinalizer: true, unusable })).toEqual(['DropFinalizer']);
+    expect(kinds(alone)).toEqual([]);
+  });
+
   test('is not ready while one of its broker sets is missing; the others have it', () => {
     expect(plan({ missingSets: ['extra'] })).toMatchObject({ actions: [], isSynced: false });
     expect(conditionOf({ missingSets: ['extra'] }, 'Ready')).toMatchObject({

@@ -32,6 +32,21 @@ export function planEntity<Settings>(
   wishes: DesiredSettings<Settings>,
 ): EntityPlan<Settings> {
   if (observed.deletedForMs !== undefined) return planRemoval(observed);
+  const plan = planStaying(observed, wishes);
+  if (!observed.hasFinalizer || !isClusterGone(observed)) return plan;
+  // The operator may be uninstalled next. A finalizer would then keep the object, and its CRD, for ever.
+  const why = `cluster ${observed.cluster.shown} is gone`;
+  return { ...plan, actions: [{ kind: 'DropFinalizer', event: 'Released', why }] };
+}
+
+export function isClusterGone({ cluster }: Observed<unknown>): boolean {
+  return cluster.state === 'missing' || cluster.state === 'deleting';
+}
+
+function planStaying<Settings>(
+  observed: Observed<Settings>,
+  wishes: DesiredSettings<Settings>,
+): EntityPlan<Settings> {
   const refused = refusalOf(observed);
   if (refused !== undefined) return stalled(refused.reason, refused.message);
   const { cluster, isManaged } = observed;

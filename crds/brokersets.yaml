@@ -1724,6 +1724,10 @@ spec:
                               type: string
                               maxLength: 512
                             x-kubernetes-list-type: atomic
+                          unchangedSince:
+                            type: string
+                            format: date-time
+                            maxLength: 40
                         required:
                           - step
                           - since
@@ -3914,6 +3918,11 @@ spec:
                               type: string
                               maxLength: 512
                             x-kubernetes-list-type: atomic
+                          unchangedSince:
+                            type: string
+                            description: Since when the blockers are the same.
+                            format: date-time
+                            maxLength: 40
                         required:
                           - step
                           - since

@@ -13290,6 +13290,10 @@ spec:
                               type: string
                               maxLength: 512
                             x-kubernetes-list-type: atomic
+                          unchangedSince:
+                            type: string
+                            format: date-time
+                            maxLength: 40
                         required:
                           - step
                           - since
@@ -15480,6 +15484,11 @@ spec:
                               type: string
                               maxLength: 512
                             x-kubernetes-list-type: atomic
+                          unchangedSince:
+                            type: string
+                            description: Since when the blockers are the same.
+                            format: date-time
+                            maxLength: 40
                         required:
                           - step
                           - since

@@ -94,7 +94,7 @@ const STEPS: Readonly<Record<string, string>> = {
 };
 
 /** Reasons of `DrainBlocked` that do not go away by themselves. */
-const PERMANENT_REASONS = ['LastGroup', 'Forbidden'];
+const PERMANENT_REASONS = ['LastGroup', 'Forbidden', 'Immovable'];
 
 function endText(histories: readonly GroupStatus[]): string {
   const lines = histories.map(

@@ -208,6 +208,8 @@ export { leftByArgoCd } from './vocabulary/argo-cd.ts';
 export {
   type ConditionType,
   conditionTypes,
+  findPatienceMs,
+  PASSING_MS,
   type ReasonOf,
   type StalledReason,
   type StatedCondition,

@@ -5,6 +5,7 @@
 import {
   decisions,
   definitions,
+  findPatienceMs,
   type KindName,
   kinds,
   LOSING_KEYS,
@@ -184,6 +185,19 @@ function unimplementedTable(rows: (typeof kinds)[KindName]['unimplemented']): re
   );
 }
 
+function reasonTable(type: string, reasons: Readonly<Record<string, string>>): string[] {
+  const rows = Object.entries(reasons).map(([reason, meaning]) => {
+    return [code(reason), meaning, whenPersonIsNeeded(type, reason)];
+  });
+  return table(['Reason', 'Meaning', 'Needs a person'], rows);
+}
+
+function whenPersonIsNeeded(type: string, reason: string): string {
+  const patienceMs = findPatienceMs(type, reason);
+  if (patienceMs === undefined) return '';
+  return patienceMs === 0 ? 'yes' : `after ${patienceMs / 60_000} minutes`;
+}
+
 export function operatorPage(): string {
   const { conditionTypes, eventReasons, annotations, labels, finalizers, fieldManagers, gates } =
     vocabulary;
@@ -207,10 +221,7 @@ export function operatorPage(): string {
       '',
       isAsked ? `${doc} The operator asks the servers for this.` : doc,
       '',
-      ...table(
-        ['Reason', 'Meaning'],
-        Object.entries(reasons).map(([reason, meaning]) => [code(reason), meaning]),
-      ),
+      ...reasonTable(type, reasons),
     ]),
     '',
     '## Events',

@@ -89,6 +89,7 @@ const drain = block(
       maxItems: 5,
       description: 'What keeps the group from being removed, the largest first.',
     }),
+    unchangedSince: Type.Optional(time({ description: 'Since when the blockers are the same.' })),
   },
   { description: 'The group is being removed.' },
 );

@@ -11,12 +11,21 @@ interface ConditionRow {
   /** Whether the condition comes from polling servers, not from a Kubernetes watch, and so may lag. */
   readonly isAsked: boolean;
   readonly reasons: Readonly<Record<string, string>>;
+  /**
+   * The reasons with which only a person can help: at once, or when the problem has not passed for
+   * `PASSING_MS`. The condition `NeedsAction` of a cluster follows from this column.
+   */
+  readonly needsPerson: 'always' | Readonly<Record<string, 'atOnce' | 'ifLasting'>>;
 }
+
+/** How long a problem that may pass by itself, such as an error of a bucket, needs no person. */
+export const PASSING_MS = 30 * 60_000;
 
 export const conditionTypes = {
   Ready: {
     doc: 'Whether everything that the spec asks for is there and serves.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       AllReady: 'Everything is there and answers.',
       Degraded: 'Everything serves, but a broker group has too few copies; the message names it.',
@@ -40,6 +49,7 @@ export const conditionTypes = {
   Reconciling: {
     doc: 'There is work under way; the message says which step, and which gate holds it.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       Creating: 'Objects are being made.',
       Applying: 'Objects were just changed; the effect is not known yet.',
@@ -67,6 +77,7 @@ export const conditionTypes = {
   Stalled: {
     doc: 'Nothing more happens until the spec, the cluster or the operator is changed.',
     isAsked: true,
+    needsPerson: 'always',
     reasons: {
       InvalidSpec: 'The spec contradicts itself; the message names the field.',
       InvalidConfig:
@@ -104,24 +115,27 @@ export const conditionTypes = {
   StandbyReady: {
     doc: 'Of a RocketMQCluster with `site`, at both sites: the result of `gantry admin site drill`.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       CanTakeOver: 'The standby could take over now, without loss.',
       CannotTakeOver: 'It could not, or its settings differ; the message says why.',
     },
   },
   NeedsAction: {
-    doc: 'Of a RocketMQCluster: whether a person has to act. The cluster may be serving meanwhile.',
+    doc: 'Of a RocketMQCluster: whether it has a problem that only a person can solve. The cluster may be serving meanwhile.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
-      ComponentProblem: 'A component has a problem that it cannot solve; the message names each.',
+      ComponentProblem: 'The cluster or a component has such a problem; the message names each.',
       ChangeHeld: 'An edit or the deletion of the cluster waits; the message says why.',
       Unprotected: 'A listener is published without users or without TLS; the message names each.',
-      None: 'No component has one.',
+      None: 'There is none.',
     },
   },
   ServerPortsClosed: {
     doc: 'Of a RocketMQCluster: whether only its servers can copy the log, vote or register a broker.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       Closed: 'Servers refuse such calls unless another server has signed them.',
       Closing: 'The operator closes the ports by itself; the message says what it waits for.',
@@ -136,6 +150,7 @@ export const conditionTypes = {
   ChangeHeld: {
     doc: 'An edit or a deletion waits for a person, and all runs on as before. The other conditions describe the spec that was last accepted.',
     isAsked: false,
+    needsPerson: 'always',
     reasons: {
       WouldLose:
         'The edit lowers protection, copies or retention, or drops data; the message says what, and has the command that approves it.',
@@ -145,6 +160,7 @@ export const conditionTypes = {
   UpgradePending: {
     doc: 'Of a RocketMQCluster: it keeps its pods for now, although a new operator has another version or other pod templates for them.',
     isAsked: false,
+    needsPerson: { Supervised: 'atOnce' },
     reasons: {
       WaitsForTurn: 'Another cluster gets the version first; the message names it.',
       WaitsForWindow:
@@ -157,6 +173,7 @@ export const conditionTypes = {
   ReplicationHealthy: {
     doc: 'Whether every group has a master and as many copies as the spec asks for.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       AllInSync: 'Every group has its master and all its copies.',
       UnderReplicated: 'A group has fewer copies than the spec asks for; the message names it.',
@@ -167,6 +184,7 @@ export const conditionTypes = {
   Spread: {
     doc: 'Whether its pods are placed so that it survives the loss of any one node or zone.',
     isAsked: false,
+    needsPerson: {},
     reasons: {
       Apart: 'They are.',
       SharedNode: 'Too many pods run on one node; the message says what its loss would cost.',
@@ -177,6 +195,7 @@ export const conditionTypes = {
   Redundant: {
     doc: 'Of a RocketMQCluster: whether it would survive the loss of any one node or zone now.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       Survives: 'No component reports a risk.',
       Unknown: 'A component has no status yet.',
@@ -187,6 +206,7 @@ export const conditionTypes = {
   EvictionBlocked: {
     doc: 'Whether a disruption budget keeps pods from being evicted, so that the drain of their node waits.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       TooFewLeft: 'Too few other pods are ready or in sync; the message names them.',
       Busy: 'Pods are being created or replaced.',
@@ -197,6 +217,7 @@ export const conditionTypes = {
   ConfigApplied: {
     doc: 'Whether every running process has the configuration of the spec.',
     isAsked: true,
+    needsPerson: { Refused: 'atOnce' },
     reasons: {
       Applied: 'Every process says so.',
       Applying: 'Not every process has it yet.',
@@ -208,6 +229,18 @@ export const conditionTypes = {
   VolumesReady: {
     doc: 'Whether every claim is bound and as large as the spec says.',
     isAsked: false,
+    needsPerson: {
+      BeingDeleted: 'atOnce',
+      Emptied: 'atOnce',
+      ExpansionFailed: 'atOnce',
+      ForeignClaim: 'atOnce',
+      Lost: 'atOnce',
+      LostMessages: 'atOnce',
+      NoCopy: 'atOnce',
+      NoStorageClass: 'atOnce',
+      NotExpandable: 'atOnce',
+      QuotaExceeded: 'atOnce',
+    },
     reasons: {
       Bound: 'All claims are bound and large enough.',
       NoVolumes: 'The data is ephemeral: there are no claims.',
@@ -230,6 +263,7 @@ export const conditionTypes = {
   MonitoringApplied: {
     doc: 'Whether the objects that `spec.monitoring` asks for are there.',
     isAsked: true,
+    needsPerson: { KindMissing: 'atOnce', Refused: 'atOnce' },
     reasons: {
       Applied: 'They are; the message names them.',
       NothingWanted:
@@ -243,6 +277,7 @@ export const conditionTypes = {
   AvailabilityRisk: {
     doc: 'Whether the next planned step makes clients wait.',
     isAsked: false,
+    needsPerson: {},
     reasons: {
       SingleReplica: 'Groups of one broker do not take messages while their pod is replaced.',
       None: 'Nothing that is planned interrupts clients.',
@@ -251,6 +286,7 @@ export const conditionTypes = {
   DataDurable: {
     doc: 'Whether the data outlives a pod.',
     isAsked: false,
+    needsPerson: {},
     reasons: {
       OnVolumes: 'The data is on volumes.',
       Ephemeral: 'The data is deleted with its pod: `storage.ephemeral`.',
@@ -259,22 +295,37 @@ export const conditionTypes = {
   DiskFilling: {
     doc: 'The disk of a master is nearly full, so that it will soon refuse sends.',
     isAsked: true,
+    needsPerson: 'always',
     reasons: { Blocked: 'Somebody still needs its oldest messages; the message says who.' },
   },
   MessagesRemoved: {
     doc: 'Messages that a group waited for were removed in the last 24 hours.',
     isAsked: true,
+    needsPerson: 'always',
     reasons: { Unread: 'The message names the groups, topics, counts and causes.' },
   },
   DrainBlocked: {
     doc: 'Whether a group or a broker that should be removed cannot be.',
     isAsked: true,
+    needsPerson: {
+      Immovable: 'atOnce',
+      NotRead: 'atOnce',
+      LastGroup: 'atOnce',
+      LostMessages: 'atOnce',
+      ObjectsLeft: 'atOnce',
+      Forbidden: 'atOnce',
+      AwaitsApproval: 'atOnce',
+      TimedOut: 'atOnce',
+    },
     reasons: {
       NotEmpty: 'It has messages that consumers may still need.',
+      NotRead: 'Its messages wait for clients that have done nothing for half an hour.',
+      Immovable: 'It has what no consumer can take away; the message names the field that decides.',
       LostMessages:
         'A broker that would go, at either site, keeps messages that a promotion has lost.',
       ObjectsLeft: 'Its tiered messages cannot be deleted from the bucket; the message says why.',
-      LastGroup: 'It is the last group that takes messages.',
+      LastGroup: 'It is the last group of the cluster; the message has the ways out.',
+      OthersNotReady: 'The cluster has other groups, but none of them takes messages now.',
       Forbidden: '`drain.policy` forbids it.',
       AwaitsApproval: 'It is empty, and `drain.policy` is Manual; the message has the command.',
       TimedOut: 'It was not empty after `drain.timeout`, and takes messages again.',
@@ -285,6 +336,7 @@ export const conditionTypes = {
   BackedUp: {
     doc: 'With `backup`: whether every group has a good backup that is as new as the schedule says.',
     isAsked: true,
+    needsPerson: { Failed: 'ifLasting', Overdue: 'atOnce' },
     reasons: {
       Current: 'Every group has one.',
       Gap: 'Every group has one, but some earlier times cannot be restored; the message names them.',
@@ -297,6 +349,7 @@ export const conditionTypes = {
   Tiered: {
     doc: 'With `tiering`, or while a group has tiered files: whether the masters upload and read them.',
     isAsked: true,
+    needsPerson: { Failed: 'ifLasting', Overdue: 'atOnce' },
     reasons: {
       Current: 'They do.',
       Failed:
@@ -309,6 +362,7 @@ export const conditionTypes = {
   Restored: {
     doc: 'With `restore`: whether the groups have begun with the messages of the backups.',
     isAsked: true,
+    needsPerson: { Failed: 'ifLasting' },
     reasons: {
       Done: 'They have.',
       Partial: 'They have, but the backups have more groups. The message names these groups.',
@@ -320,6 +374,7 @@ export const conditionTypes = {
   QueueShrink: {
     doc: 'Whether queues of a topic are being removed.',
     isAsked: true,
+    needsPerson: {},
     reasons: {
       WaitingForConsumers: 'The queues are closed for writing; groups still have to read them.',
       Done: 'There are as many queues as the spec says.',
@@ -328,6 +383,7 @@ export const conditionTypes = {
   Paused: {
     doc: 'Whether changes wait because somebody said so, or because a roll failed or is unsafe.',
     isAsked: false,
+    needsPerson: { RollFailed: 'atOnce', AwaitsApproval: 'atOnce', DiskTooFull: 'atOnce' },
     reasons: {
       ByAnnotation: 'The annotation `gantrymq.io/paused` is set.',
       RollFailed: 'A pod did not come back; change or revert the spec.',
@@ -354,3 +410,11 @@ export type StatedCondition<Stated extends ConditionType = ConditionType> = {
     readonly message: string;
   };
 }[Stated];
+
+/** After how long a condition needs a person; undefined if it never does. */
+export function findPatienceMs(type: string, reason: string): number | undefined {
+  const rows: Readonly<Record<string, ConditionRow>> = conditionTypes;
+  const column = rows[type]?.needsPerson;
+  const when = column === 'always' ? 'atOnce' : column?.[reason];
+  return when && (when === 'atOnce' ? 0 : PASSING_MS);
+}

@@ -36,3 +36,10 @@ describe('every word', () => {
     );
   });
 });
+
+test('the column `needsPerson` names only reasons of its condition', () => {
+  for (const { needsPerson, reasons: known } of Object.values(conditionTypes)) {
+    const named = needsPerson === 'always' ? [] : Object.keys(needsPerson);
+    expect(Object.keys(known)).toEqual(expect.arrayContaining(named));
+  }
+});

@@ -177,8 +177,46 @@ describe('a set that is deleted while its cluster lives', () => {
     const status = await reconcileOnce();
     expect(conditionOf(status, 'DrainBlocked')).toMatchObject({
       reason: 'LastGroup',
-      message: 'it-0 stays: no other group of the cluster takes messages',
+      message: expect.stringMatching(/To keep it, run `kubectl annotate .*without-drain=true`/),
     });
+    expect(status.readyGroups).toBe(1);
+  });
+
+  test('is offered no command that would delete its messages', async () => {
+    putOwned();
+    putSet('it', {}, { storage: { retention: { whenDeleted: 'Delete' } } });
+    await serve();
+    remove();
+    const { message } = conditionOf(await reconcileOnce(), 'DrainBlocked') ?? {};
+    expect(message).toContain('add another broker set');
+    expect(message).not.toContain('kubectl');
+  });
+
+  test('is not the last one while another set is starting', async () => {
+    putOwned();
+    putSet('other');
+    await serve();
+    remove();
+    expect(conditionOf(await reconcileOnce(), 'DrainBlocked')?.reason).toBe('OthersNotReady');
+  });
+
+  test('asks for a person only when nobody has read for half an hour', async () => {
+    const reasonAfter = async (minutes: number, offset?: number) => {
+      const consumerOffsets = new Map(offset === undefined ? [] : [['g', offset]]);
+      stored = [{ queueId: 0, offsetMin: 0, offsetMax: 7, consumerOffsets }];
+      kube.nowMs += minutes * 60_000;
+      return conditionOf(await reconcileOnce(), 'DrainBlocked')?.reason;
+    };
+    putOwned();
+    putOther();
+    await serve();
+    remove();
+    // Messages without a reader expire by themselves.
+    expect([await reasonAfter(0), await reasonAfter(60)]).toEqual(['NotEmpty', 'NotEmpty']);
+    for (const offset of [1, 2, 2]) expect(await reasonAfter(29, offset)).toBe('NotEmpty');
+    expect(await reasonAfter(1, 2)).toBe('NotRead');
+    expect(settings.get(OWN)?.['brokerPermission']).toBe('4');
+    expect(await reasonAfter(1, 3)).toBe('NotEmpty');
   });
 
   test('is drained without a RocketMQCluster too, when there is another set', async () => {

@@ -43,7 +43,7 @@ import {
 import { brokerDataOwner } from './claim-owners.ts';
 import { type LostPodFacts, lostPodUid } from './lost-pods.ts';
 import { type GroupObjects, groupOf, hasObjects, type Observed, specOf } from './observed.ts';
-import { type LiveBrokerSet, restoredByOtherSets } from './other-sets.ts';
+import { hasStayingSet, type LiveBrokerSet, restoredByOtherSets } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
 import { inheritedGroups, observeSite, queryPeer, queryPeerSite } from './site.ts';
@@ -93,6 +93,7 @@ export async function observe(
     uid: (controllerOf(object) ?? object.metadata).uid,
     groups: await queryLeftoverUsers({ groups, otherGroups }, queried),
     otherGroups,
+    hasOtherSet: hasStayingSet(object, brokerSet, context.caches),
     ...(brokerSet.spec.restore && {
       restoredElsewhere: restoredByOtherSets(object, brokerSet, context.caches),
     }),

@@ -139,6 +139,8 @@ export interface Observed {
   readonly groups: readonly ObservedGroup[];
   /** Queried only while the set scales. */
   readonly otherGroups: readonly OtherGroup[];
+  /** Whether another set of the cluster stays, and is to have groups. */
+  readonly hasOtherSet?: boolean;
   /** With `restore`: the groups in the backups that the cluster's other sets restore. */
   readonly restoredElsewhere?: readonly string[];
   /** Whether the storage class lets volumes grow. */

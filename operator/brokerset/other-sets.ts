@@ -29,6 +29,13 @@ export function otherSetsOf(
     });
 }
 
+export function hasStayingSet(...own: Parameters<typeof otherSetsOf>): boolean {
+  return otherSetsOf(...own).some(({ metadata, spec }) => {
+    const { groups } = spec as Partial<BrokerSet['spec']>;
+    return metadata.deletionTimestamp === undefined && groups !== 0;
+  });
+}
+
 /** The groups in the backups that the cluster's other sets restore. */
 export function restoredByOtherSets(...own: Parameters<typeof otherSetsOf>): string[] {
   return otherSetsOf(...own).flatMap((other) => {

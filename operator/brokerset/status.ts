@@ -34,13 +34,19 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
     ...commonStatus(workload, conditions, { component: 'broker', manifest, version }),
     phase: phaseOf(facts, conditions),
     groups: groups.filter((group) => group.set !== undefined && !keepsHistory(group, plan)).length,
-    readyGroups: groups.filter((group) => group.isWanted && isReadyGroup(group, plan)).length,
+    readyGroups: countedGroups(groups).filter((group) => isReadyGroup(group, plan)).length,
     ...(masters.length > 0 && { masters: masters.join(',').slice(0, MASTERS_CHARACTERS_MAX) }),
     ...setBackupStatus(observed),
     ...setTieringStatus(observed),
     ...(followed && { followed }),
     groupStatus: groups.map((group) => groupStatus(group, facts)),
   };
+}
+
+/** The wanted groups. If there are none, the leaving ones: the last of them must take messages. */
+function countedGroups(groups: readonly ObservedGroup[]): readonly ObservedGroup[] {
+  const wanted = groups.filter(({ isWanted }) => isWanted);
+  return wanted.length > 0 ? wanted : groups;
 }
 
 /** Maximum length of the status field that lists the masters. A very large set shows only some. */
@@ -105,6 +111,7 @@ function showDrain(note: DrainNote): NonNullable<GroupStatus['drain']> {
     ...(checkedMs !== undefined && { checkedAt: timeText(checkedMs) }),
     ...(expiresMs !== undefined && { expiresAt: timeText(expiresMs) }),
     blockers: [...note.blockers],
+    ...(note.unchangedMs !== undefined && { unchangedSince: timeText(note.unchangedMs) }),
   };
 }
 

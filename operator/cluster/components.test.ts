@@ -83,7 +83,9 @@ test('a stalled component has a problem that a person has to solve', () => {
     spec: {},
     status: { observedGeneration: 1, conditions: [stalled] },
   };
-  expect(liveChild(component as unknown as LiveComponent).problems).toEqual(['no such image']);
+  expect(liveChild(component as unknown as LiveComponent).problems).toEqual([
+    { message: 'no such image' },
+  ]);
 });
 
 test('replicas that sends do not wait for are a risk', () => {
@@ -94,5 +96,7 @@ test('replicas that sends do not wait for are a risk', () => {
 
 test('an upgrade that waits for room on a disk needs a person', () => {
   const conditions = [...ready.conditions, condition('Paused', 'True', 'DiskTooFull')];
-  expect(liveChild(component({ ...ready, conditions })).problems).toEqual(['so it is']);
+  expect(liveChild(component({ ...ready, conditions })).problems).toEqual([
+    { message: 'so it is' },
+  ]);
 });

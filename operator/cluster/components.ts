@@ -15,6 +15,7 @@ import { backupsOfComponent, type SetBackups } from '../backup/summary.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { Release } from '../workload/release.ts';
 import type { RenderedBy } from '../workload/rendered-by.ts';
+import { type Problem, problemsOf } from './problems.ts';
 
 /** The security fields as stored in the API server. If the CRD is older, defaults may be missing. */
 export interface GivenSecurity {
@@ -64,7 +65,7 @@ export interface LiveChild {
   readonly message: string;
   readonly stalled: { readonly reason: StalledReason; readonly message: string } | undefined;
   /** Problems that a person has to solve; the component may still be ready. */
-  readonly problems: readonly string[];
+  readonly problems: readonly Problem[];
   /** Why the component would not survive the loss of a node or zone. */
   readonly risks: readonly string[];
   readonly work: Work | undefined;
@@ -117,8 +118,8 @@ export function liveChild(component: LiveComponent): LiveChild {
   };
 }
 
-function heldOf({ held }: LiveComponent): string[] {
-  return held === undefined ? [] : [held.message];
+function heldOf({ held }: LiveComponent): Problem[] {
+  return held === undefined ? [] : [{ message: held.message }];
 }
 
 /** Whether the work changes pods. A wait for a Gateway may never end, and must not delay other steps. */
@@ -174,47 +175,6 @@ function reportedState({ metadata, status = {} }: LiveComponent): ReportedState 
     problems: problemsOf(conditions),
     work: workOf(conditions),
   };
-}
-
-/** Conditions, by type and reason, that stay as they are until a person acts. */
-const UNSOLVED: readonly (readonly [type: ConditionType, ...reasons: readonly string[]])[] = [
-  ['Stalled', ...Object.keys(conditionTypes.Stalled.reasons)],
-  [
-    'VolumesReady',
-    'BeingDeleted',
-    'Emptied',
-    'ExpansionFailed',
-    'ForeignClaim',
-    'Lost',
-    'LostMessages',
-    'NoCopy',
-    'NoStorageClass',
-    'NotExpandable',
-    'QuotaExceeded',
-  ],
-  [
-    'DrainBlocked',
-    'LastGroup',
-    'LostMessages',
-    'ObjectsLeft',
-    'Forbidden',
-    'AwaitsApproval',
-    'TimedOut',
-  ],
-  ['DiskFilling', 'Blocked'],
-  ['MessagesRemoved', 'Unread'],
-  ['ConfigApplied', 'Refused'],
-  ['Paused', 'RollFailed', 'AwaitsApproval', 'DiskTooFull'],
-  ['BackedUp', 'Failed', 'Overdue'],
-  ['Tiered', 'Failed', 'Overdue'],
-];
-
-function problemsOf(conditions: readonly Condition[]): string[] {
-  const messages = UNSOLVED.flatMap(([type, ...reasons]) => {
-    const condition = conditions.find((one) => one.type === type && reasons.includes(one.reason));
-    return condition === undefined ? [] : [condition.message];
-  });
-  return [...new Set(messages)];
 }
 
 const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies ConditionType[];

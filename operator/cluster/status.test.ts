@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { check, kinds, readObject } from '../../manifest/mod.ts';
 import type { LiveChild } from './components.ts';
 import { type Observed, planCluster } from './plan.ts';
+import { problemsOf } from './problems.ts';
 import { clusterStatus, type StatusFacts } from './status.ts';
 
 const read = readObject('RocketMQCluster', {
@@ -70,13 +71,39 @@ const conditionOf = (status: ReturnType<typeof statusOf>, type: string) =>
 describe('a cluster', () => {
   test('shows what a person has to do, though it serves', () => {
     expect(conditionOf(statusOf({}), 'NeedsAction')?.status).toBe('False');
-    const status = statusOf({ children: [servers(), main({ problems: ['it is full', 'help'] })] });
+    const problems = [{ message: 'it is full' }, { message: 'help' }];
+    const status = statusOf({ children: [servers(), main({ problems })] });
     expect(conditionOf(status, 'Ready')?.status).toBe('True');
     expect(conditionOf(status, 'NeedsAction')).toMatchObject({
       status: 'True',
       reason: 'ComponentProblem',
       message: 'BrokerSet/orders-main: it is full\nBrokerSet/orders-main: help',
     });
+  });
+
+  test.each([
+    ['BackedUp', 'Failed', 29, 'False'],
+    ['BackedUp', 'Failed', 30, 'True'],
+    ['BackedUp', 'Overdue', 0, 'True'],
+    ['Tiered', 'Failed', 1, 'False'],
+    ['Restored', 'Failed', 30, 'True'],
+    ['DrainBlocked', 'NotEmpty', 600, 'False'],
+    ['DrainBlocked', 'NotRead', 0, 'True'],
+    ['DrainBlocked', 'Immovable', 0, 'True'],
+  ])('whose set has %s: %s for %i minutes has NeedsAction %s', (type, reason, minutes, needs) => {
+    const lastTransitionTime = new Date(0).toISOString();
+    const problems = problemsOf([{ type, reason, message: 'so it is', lastTransitionTime }]);
+    const children = [servers(), main({ problems })];
+    const status = statusOf({ children }, { nowMs: minutes * 60_000 });
+    expect(conditionOf(status, 'NeedsAction')?.status).toBe(needs);
+  });
+
+  test.each<[Partial<StatusFacts>, string]>([
+    [{ unusable: { reason: 'InvalidSpec', message: 'so it is' } }, 'True'],
+    [{ wait: { reason: 'Supervised', message: 'so it is' } }, 'True'],
+    [{ wait: { reason: 'WaitsForTurn', message: 'so it is' } }, 'False'],
+  ])('with %j has NeedsAction %s', (facts, needs) => {
+    expect(conditionOf(statusOf({}, facts), 'NeedsAction')?.status).toBe(needs);
   });
 
   test('shows the size that the claims of a component have, ready or not', () => {

@@ -27,6 +27,7 @@ import {
   shownChild,
   wantedChildren,
 } from './plan.ts';
+import { dueMessages, type Problem, problemsOf } from './problems.ts';
 import type { Security } from './security.ts';
 import { PORTS_NOT_CHECKED } from './server-ports.ts';
 import type { Wait } from './upgrade-order.ts';
@@ -252,17 +253,26 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
   ];
 }
 
-function needsAction({
-  observed: { children },
-  site,
-  held,
-  unguarded = [],
-}: StatusFacts): StatedCondition {
+/** The cluster's conditions that do not sum up those of its components. */
+function ownProblems(facts: StatusFacts): Problem[] {
+  const stalled = facts.unusable ?? facts.plan.stalled;
+  return problemsOf([
+    ...(stalled === undefined ? [] : [{ type: 'Stalled', ...stalled }]),
+    ...(facts.wait === undefined ? [] : [{ type: 'UpgradePending', ...facts.wait }]),
+    facts.monitoring ?? lastCondition(facts, NOT_CHECKED),
+  ]);
+}
+
+function needsAction(facts: StatusFacts): StatedCondition {
+  const { observed, site, held, unguarded = [], nowMs } = facts;
   const type = 'NeedsAction';
-  const each = children.flatMap((child) =>
-    child.problems.map((problem) => `${shownChild(child)}: ${problem}`),
-  );
-  each.push(...neededActions(site));
+  const each = [
+    ...dueMessages(ownProblems(facts), nowMs),
+    ...observed.children.flatMap((child) =>
+      dueMessages(child.problems, nowMs).map((message) => `${shownChild(child)}: ${message}`),
+    ),
+    ...neededActions(site),
+  ];
   if (held !== undefined) {
     return { type, status: 'True', reason: 'ChangeHeld', message: [held, ...each].join('\n') };
   }

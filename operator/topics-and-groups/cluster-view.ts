@@ -115,11 +115,12 @@ export function signedInFor(
 }
 
 function securityOf(caches: Caches, { metadata }: LiveCluster): SecuritySpec | undefined {
-  for (const set of caches.of(resources.brokerSets).ownedBy(metadata)) {
+  const sets = caches.of(resources.brokerSets).ownedBy(metadata);
+  const staying = sets.filter((set) => set.metadata.deletionTimestamp === undefined);
+  // The last set of a cluster runs on after its deletion.
+  for (const set of staying.length > 0 ? staying : sets) {
     const read = readObject('BrokerSet', set);
-    if ('manifest' in read && set.metadata.deletionTimestamp === undefined) {
-      return read.manifest.spec;
-    }
+    if ('manifest' in read) return read.manifest.spec;
   }
   return undefined;
 }

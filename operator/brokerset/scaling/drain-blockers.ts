@@ -2,7 +2,7 @@
  * Reasons why a group cannot be removed, and topics that have to be copied to other groups first.
  * Pure.
  */
-import { type ReasonOf, writeAccessOf } from '../../../manifest/mod.ts';
+import { PASSING_MS, type ReasonOf, writeAccessOf } from '../../../manifest/mod.ts';
 import {
   isOrdered,
   staysInPlace,
@@ -13,10 +13,18 @@ import {
 import { isServing } from '../../workload/unit.ts';
 import type { CopyMetadata } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
+import { unchangedSinceMs } from './drain-steps.ts';
+import { whyLast } from './last-group.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { findLost } from './lost-messages.ts';
 import { isOpen } from './new-groups.ts';
-import { blockersOf, blockersOfPending, showBlocker } from './unread-messages.ts';
+import {
+  type Blocker,
+  blockersOf,
+  blockersOfPending,
+  showBlocker,
+  waitsForClients,
+} from './unread-messages.ts';
 import { findSilent, type Witness, witnessesOf } from './witnesses.ts';
 
 export interface DrainBlock {
@@ -50,7 +58,8 @@ export function findBlock(
   if (lost !== undefined) return stays('LostMessages', lost);
   const homes = remainingGroups(facts);
   if (homes.length === 0) {
-    return stays('LastGroup', 'no other group of the cluster takes messages');
+    const { reason, why } = whyLast(facts);
+    return stays(reason, why);
   }
   if (contents === undefined || store === undefined || topics === undefined) {
     return stays('Unknown', 'its broker does not say which messages it has');
@@ -71,8 +80,28 @@ export function findBlock(
     return doubt === undefined ? undefined : stays('Unknown', doubt);
   }
   const shown = blockers.slice(0, BLOCKERS_SHOWN);
-  const block = stays('NotEmpty', listOf(shown, blockers.length - shown.length), shown);
-  return { ...block, isUnread: lasting.length === 0 };
+  const list = listOf(shown, blockers.length - shown.length);
+  const unchangedMs = facts.nowMs - unchangedSinceMs(leaving, shown, facts);
+  const { reason, advice } = judgeBlockers(lasting, unread, unchangedMs);
+  return { ...stays(reason, list + advice, shown), isUnread: lasting.length === 0 };
+}
+
+function judgeBlockers(
+  lasting: readonly string[],
+  unread: readonly Blocker[],
+  unchangedMs: number,
+) {
+  if (lasting.length > 0) return { reason: 'Immovable', advice: '' } as const;
+  const isIdle = unchangedMs >= PASSING_MS && unread.slice(0, BLOCKERS_SHOWN).some(waitsForClients);
+  if (!isIdle) return { reason: 'NotEmpty', advice: '' } as const;
+  const advice =
+    '. Nothing has changed for half an hour: start these clients, or delete a consumer group that you no longer need';
+  return { reason: 'NotRead', advice } as const;
+}
+
+/** Whether the group was checked, and has messages or topics that keep it. */
+export function isOccupied(block: Block | undefined): boolean {
+  return block !== undefined && block.blockers.length > 0;
 }
 
 function listOf(shown: readonly string[], more: number): string {
@@ -128,7 +157,10 @@ function lastingBlockers(
     ({ isCompacted, queues }) => isCompacted && queues.some(({ offsetMax }) => offsetMax > 0),
   );
   return [
-    ...inOrder.map(({ topic }) => `"${topic}" is ordered: its queues cannot move`),
+    ...inOrder.map(
+      ({ topic }) =>
+        `"${topic}" is ordered: its queues cannot move; to let its keys change their queues, set drain.orderedTopics to Allow`,
+    ),
     ...(compactedTopics === 'Block' ? withKeys : []).map(
       ({ topic }) =>
         `"${topic}" is compacted: its keys would be lost; copy them to a topic on other groups, then set drain.compactedTopics to Discard`,

@@ -21,6 +21,8 @@ export interface DrainNote {
   /** When the group became the next one to be removed. */
   readonly startedMs: number;
   readonly blockers: readonly string[];
+  /** Since when the blockers are the same; absent without blockers. */
+  readonly unchangedMs?: number;
   /** Only in the step `History`. */
   readonly history?: { readonly checkedMs: number; readonly expiresMs: number | undefined };
 }
@@ -48,7 +50,20 @@ export function noteOf(
   const sinceMs = drain?.step === step ? Date.parse(drain.since) : facts.nowMs;
   const beginsAgain = (step === 'Checking' || step === 'Emptying') && hadSettled(group, facts);
   const startedMs = step === 'Waiting' || beginsAgain ? sinceMs : startOf(group, facts);
-  return { step, sinceMs, startedMs, blockers };
+  const unchanged = blockers.length > 0 && {
+    unchangedMs: unchangedSinceMs(group, blockers, facts),
+  };
+  return { step, sinceMs, startedMs, blockers, ...unchanged };
+}
+
+export function unchangedSinceMs(
+  { was }: ObservedGroup,
+  blockers: readonly string[],
+  { nowMs }: ScalingFacts,
+): number {
+  const { blockers: before = [], unchangedSince } = was?.drain ?? {};
+  const isSame = unchangedSince !== undefined && before.join() === blockers.join();
+  return isSame ? Date.parse(unchangedSince) : nowMs;
 }
 
 /**

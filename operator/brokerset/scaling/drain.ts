@@ -14,6 +14,7 @@ import {
   findBlock,
   findGroupsToCopy,
   findTopicsToCopy,
+  isOccupied,
 } from './drain-blockers.ts';
 import { type Draining, hadSettled, noteOf, startOf } from './drain-steps.ts';
 import { findSiteWait, isGone } from './following.ts';
@@ -88,7 +89,7 @@ function planClosed(leaving: ObservedGroup, facts: ScalingFacts): Draining {
     return isToStop(leaving) ? planStop(leaving, facts) : stopNext(leaving, facts);
   }
   const message = `${leaving.name} stays: it has not opened since it returned, and its kept claims would be deleted. Set storage.retention.whenScaled (whenDeleted, if the set is being deleted) to Retain, or raise groups and let it open first`;
-  const blocked = { reason: 'NotEmpty', message } as const;
+  const blocked = { reason: 'Immovable', message } as const;
   return { note: noteOf(leaving, 'Checking', facts), blocked, waiting: [message] };
 }
 
@@ -111,7 +112,7 @@ function isTimedOut(leaving: ObservedGroup, blocked: Block | undefined, facts: S
   if (hadSettled(leaving, facts)) return false;
   const timeoutMs = parseDurationMs(facts.spec.drain.timeout);
   const isLate = timeoutMs > 0 && facts.nowMs - startOf(leaving, facts) >= timeoutMs;
-  return isLate && (blocked?.reason === 'NotEmpty' || leaving.was?.drain?.step === 'TimedOut');
+  return isLate && (isOccupied(blocked) || leaving.was?.drain?.step === 'TimedOut');
 }
 
 function giveUp(leaving: ObservedGroup, facts: ScalingFacts): Draining {
@@ -144,7 +145,7 @@ interface Blocked extends ScalingFacts {
 /** Plans a blocked drain. A read-only group stays read-only while consumers read the rest. */
 function stay(leaving: ObservedGroup, { blocked, access, ...facts }: Blocked): Draining {
   const { blockers, isUnread: _isUnread, ...block } = blocked;
-  const mayPass = block.reason === 'NotEmpty' || block.reason === 'Unknown';
+  const mayPass = isOccupied(blocked) || block.reason === 'Unknown';
   const isClosed = access === 'ReadOnly' && mayPass;
   return {
     note: noteOf(leaving, isClosed ? 'Emptying' : 'Checking', facts, blockers),

@@ -12,6 +12,7 @@ import {
 export interface ScalingFacts {
   readonly groups: readonly ObservedGroup[];
   readonly otherGroups: readonly OtherGroup[];
+  readonly hasOtherSet?: boolean;
   readonly metadata: Approver;
   readonly spec: BrokerSetSpec;
   readonly clusterName: string;

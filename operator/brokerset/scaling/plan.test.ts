@@ -107,7 +107,7 @@ describe('a group that is being removed', () => {
   test('stays when no other group accepts messages', () => {
     expect(plan(exampleGroup(1, emptied)).blocked?.reason).toBe('LastGroup');
     const closed = exampleGroup(0, { file: fileOf(0, 'Closed') });
-    expect(plan(closed, exampleGroup(1, emptied)).blocked?.reason).toBe('LastGroup');
+    expect(plan(closed, exampleGroup(1, emptied)).blocked?.reason).toBe('OthersNotReady');
   });
 
   test('stays while it is unknown which topics exist on other groups', () => {
@@ -131,7 +131,7 @@ describe('a group that is being removed', () => {
     const fifo = { ...topic, order: false, attributes: { 'message.type': 'FIFO' } };
     for (const one of [{ ...topic, order: true }, fifo]) {
       const { blocked } = plan(rest, exampleGroup(1, { ...emptied, topics: [one] }));
-      expect(blocked?.reason).toBe('NotEmpty');
+      expect(blocked?.reason).toBe('Immovable');
     }
   });
 

@@ -28,6 +28,9 @@ export interface EmptinessOptions {
   readonly others?: readonly Inventory[];
 }
 
+const DELIVERED_THEN = 'the broker delivers them then';
+const EXPIRING = 'retention deletes them';
+
 /**
  * Lists the messages that block the group's removal, largest count first. `pending` must be read before
  * `contents`, so that a message that is delivered in between is counted at least once.
@@ -69,10 +72,10 @@ export function blockersOfPending({
   transactions = 0,
 }: PendingMessages): Blocker[] {
   const delays = Array.from(delayed, ([delay, messages]) => {
-    return { messages, what: `delayed by ${delay}`, why: 'the broker delivers them then' };
+    return { messages, what: `delayed by ${delay}`, why: DELIVERED_THEN };
   });
   const others = [
-    { messages: timed, what: 'with a delivery time', why: 'the broker delivers them then' },
+    { messages: timed, what: 'with a delivery time', why: DELIVERED_THEN },
     {
       messages: transactions,
       what: 'of open transactions',
@@ -127,7 +130,7 @@ function blockersOfLight(
   });
   if (unclaimed === 'Ignore') return blockers;
   if (light.unclaimed > 0) {
-    const why = 'nobody has read them; retention deletes them';
+    const why = `nobody has read them; ${EXPIRING}`;
     return [...blockers, { messages: light.unclaimed, what, why }];
   }
   const isCompared = elsewhere.every(
@@ -151,7 +154,7 @@ function whyUnclaimedCount(
     ? 'they have no lite topic, or it has expired'
     : 'nobody has read them';
   const untilRetention = (why: string) =>
-    unclaimed === 'Wait' ? `${why}; retention deletes them` : undefined;
+    unclaimed === 'Wait' ? `${why}; ${EXPIRING}` : undefined;
   switch (kind === 'system' && namesakes.includes(topic) ? 'user' : kind) {
     case 'retry':
       return isOrphaned
@@ -169,6 +172,11 @@ function whyUnclaimedCount(
 /** Whether a system topic holds messages to be delivered later: half messages and popped ones. */
 function hasUndelivered(topic: string): boolean {
   return topic === 'RMQ_SYS_TRANS_HALF_TOPIC' || describesPops(topic);
+}
+
+/** Whether the messages stay until a client acts. Retention keeps those that a group waits for. */
+export function waitsForClients({ why }: Blocker): boolean {
+  return why !== DELIVERED_THEN && !why.endsWith(EXPIRING);
 }
 
 export function showBlocker({ messages, what, why }: Blocker): string {

@@ -27,6 +27,14 @@ export const operatorMetrics = {
     'Objects for which nothing more happens until somebody acts.',
     ['resource', 'reason'],
   ),
+  gantry_operator_cluster_condition: gauge(
+    '1 for each condition of each RocketMQCluster. Only the leader shows it.',
+    ['cluster_namespace', 'cluster', 'type', 'status', 'reason'],
+  ),
+  gantry_operator_object_needs_action: gauge(
+    '1 for each other object that is stalled or has a held edit, up to 20 of a kind in a namespace. Only the leader shows it.',
+    ['kind', 'object_namespace', 'name', 'reason'],
+  ),
   gantry_operator_certificate_expiry_timestamp_seconds: gauge(
     'When the certificate of the servers of a cluster, or its authority, expires.',
     ['cluster_namespace', 'cluster'],

@@ -53,17 +53,6 @@ export const operatorAlerts: readonly AlertRule[] = [
     action: 'The log has the object. Restart the operator: it goes on where it was.',
   },
   {
-    alert: 'GantryObjectsStalled',
-    severity: 'warning',
-    expr: 'max by (namespace, job, resource, reason) (gantry_operator_stalled_objects) > 0',
-    for: '15m',
-    summary: '{{ $value }} {{ $labels.resource }} are stalled: {{ $labels.reason }}.',
-    description:
-      'The operator does nothing more for them until somebody changes them. Their condition `Stalled` says what is wrong.',
-    action:
-      '`kubectl get rmq,brokersets,topics,consumergroups -A` shows them, and their condition `Stalled` says what to change.',
-  },
-  {
     alert: 'GantryCertificateExpiring',
     severity: 'warning',
     expr: `min by (namespace, job, cluster_namespace, cluster) (gantry_operator_certificate_expiry_timestamp_seconds) - time() < ${THRESHOLD} * 86400`,

@@ -2,6 +2,7 @@
 import { backupAlerts } from './backup-alerts.ts';
 import { clusterAlerts } from './cluster-alerts.ts';
 import { clusterDashboard } from './cluster-dashboard.ts';
+import { conditionAlerts } from './condition-alerts.ts';
 import type { Dashboard } from './dashboard.ts';
 import { operatorAlerts } from './operator-alerts.ts';
 import { operatorDashboard } from './operator-dashboard.ts';
@@ -37,7 +38,7 @@ export function clusterRules(
 }
 
 export const operatorRules: readonly RuleGroup[] = [
-  { name: 'gantry-operator', rules: operatorAlerts },
+  { name: 'gantry-operator', rules: [...conditionAlerts, ...operatorAlerts] },
 ];
 
 export const dashboards: readonly Dashboard[] = [clusterDashboard, operatorDashboard];

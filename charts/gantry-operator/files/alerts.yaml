@@ -1,4 +1,7 @@
 # Made by `npm run generate`: see tools/charts.ts.
+GantryClusterNeedsAction: {}
+GantryObjectNeedsAction: {}
+GantryMonitoringIncomplete: {}
 GantryOperatorDown: {}
 GantryOperatorNotLeading: {}
 GantryReconcileFailing:
@@ -10,7 +13,6 @@ GantryReconcileFailing:
     (rate(gantry_operator_reconciles_total[10m])) > $threshold / 100
   highest: 100
 GantryReconcileStuck: {}
-GantryObjectsStalled: {}
 GantryCertificateExpiring:
   expr: min by (namespace, job, cluster_namespace, cluster)
     (gantry_operator_certificate_expiry_timestamp_seconds) - time() < $threshold

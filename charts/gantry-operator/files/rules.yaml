@@ -2,6 +2,46 @@
 groups:
   - name: gantry-operator
     rules:
+      - alert: GantryClusterNeedsAction
+        expr: max by (namespace, job, cluster_namespace, cluster)
+          (max_over_time(gantry_operator_cluster_condition{type=~"NeedsAction|Stalled",
+          status="True"}[3m]))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} needs a
+            person.
+          description: An edit waits for an approval, or the operator cannot solve a
+            problem. The cluster may be serving meanwhile.
+          runbook: docs/reference/alerts.md#gantryclusterneedsaction
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryclusterneedsaction
+      - alert: GantryObjectNeedsAction
+        expr: max by (namespace, job, kind, object_namespace, name)
+          (max_over_time(gantry_operator_object_needs_action[3m]))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.kind }} {{ $labels.object_namespace }}/{{ $labels.name }}
+            needs a person."
+          description: It is stalled, or its edit waits for an approval. Components of a
+            RocketMQCluster do not cause this alert.
+          runbook: docs/reference/alerts.md#gantryobjectneedsaction
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryobjectneedsaction
+      - alert: GantryMonitoringIncomplete
+        expr: max by (namespace, job, cluster_namespace, cluster)
+          (max_over_time(gantry_operator_cluster_condition{type="MonitoringApplied",
+          status="False"}[3m]))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is not
+            monitored as its spec says.
+          description: Its alerts may be missing, or one of their settings cannot be used.
+          runbook: docs/reference/alerts.md#gantrymonitoringincomplete
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantrymonitoringincomplete
       - alert: GantryOperatorDown
         expr: sum by (namespace, job) (up{component="operator"}) == 0
         for: 5m
@@ -54,19 +94,6 @@ groups:
             harmless.
           runbook: docs/reference/alerts.md#gantryreconcilestuck
           runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryreconcilestuck
-      - alert: GantryObjectsStalled
-        expr: max by (namespace, job, resource, reason)
-          (gantry_operator_stalled_objects) > 0
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $value }} {{ $labels.resource }} are stalled: {{ $labels.reason
-            }}."
-          description: The operator does nothing more for them until somebody changes
-            them. Their condition `Stalled` says what is wrong.
-          runbook: docs/reference/alerts.md#gantryobjectsstalled
-          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantryobjectsstalled
       - alert: GantryCertificateExpiring
         expr: min by (namespace, job, cluster_namespace, cluster)
           (gantry_operator_certificate_expiry_timestamp_seconds) - time() < 14 *

@@ -13,12 +13,13 @@ import { ForbiddenReads } from '../api/forbidden-reads.ts';
 import { InstalledCrds } from '../api/installed-crds.ts';
 import { platformOf } from '../api/platform.ts';
 import { WriteExpectations } from '../cache/expectations.ts';
+import { clusterConditions, objectsNeedingAction } from '../cache/object-conditions.ts';
 import { WatchedCaches, type WatchOptions } from '../cache/watched-caches.ts';
 import { LeadershipLostError } from '../errors.ts';
 import { EventLoopDelay } from '../leadership/event-loop-delay.ts';
 import { LeaderElection, type LeaseOptions } from '../leadership/leader-election.ts';
 import type { LabelSelector } from '../objects/label-selector.ts';
-import { resourceOf } from '../objects/resources.ts';
+import { type Resource, resourceOf, resources } from '../objects/resources.ts';
 import { Ownership } from './ownership.ts';
 import type { Reconciler } from './reconciler.ts';
 import { triggersOf } from './triggers.ts';
@@ -83,6 +84,7 @@ export class Reconcilers {
       this.#end = (error) => (error === undefined ? resolve() : reject(error));
     });
     this.#observe(meter);
+    this.#observeConditions(meter, options.selector);
   }
 
   start(): void {
@@ -148,6 +150,10 @@ export class Reconcilers {
     return !this.#isOver();
   }
 
+  get #isLeading(): boolean {
+    return this.#election?.isLeading ?? true;
+  }
+
   #isOver(): boolean {
     return this.#closing !== undefined || this.#stopWorking.signal.aborted;
   }
@@ -171,8 +177,7 @@ export class Reconcilers {
   #reportOldCrd(kind: KindName, message: string): boolean {
     const resource = resourceOf({ apiVersion: OLDEST_API_VERSION, kind });
     const store = this.#watching.findStore(resource);
-    const isLeading = this.#election?.isLeading ?? true;
-    if (!isLeading || store?.hasSynced !== true) return false;
+    if (!this.#isLeading || store?.hasSynced !== true) return false;
     const facts = { type: 'Warning', reason: 'CrdOutdated', action: 'Reconcile' } as const;
     for (const object of store.all().slice(0, OBJECTS_REPORTED_MAX)) {
       this.#events.record(object, { ...facts, message });
@@ -216,6 +221,20 @@ export class Reconcilers {
     };
   }
 
+  /** Shows only the objects that this process acts on, so that each has one series. */
+  #observeConditions(meter: OperatorMeter, selector: LabelSelector): void {
+    const own = (resource: Resource) => {
+      const all = this.#isLeading ? (this.#watching.findStore(resource)?.all() ?? []) : [];
+      return all.filter(({ metadata }) => selector(metadata.labels ?? {}));
+    };
+    meter.gantry_operator_cluster_condition.observe(() =>
+      clusterConditions(own(resources.rocketMQClusters)),
+    );
+    meter.gantry_operator_object_needs_action.observe(() =>
+      this.#kinds.flatMap(({ reconciler }) => objectsNeedingAction(own(reconciler.resource))),
+    );
+  }
+
   #observe(meter: OperatorMeter): void {
     const each = (valueOf: (kind: KindWorkers) => number) => () =>
       this.#kinds.map((kind) => ({
@@ -230,10 +249,7 @@ export class Reconcilers {
     meter.workqueue_longest_running_processor_seconds.observe(
       each((kind) => Math.max(0, ...seconds(kind))),
     );
-    meter.gantry_operator_leading.observe(() => {
-      const isLeading = this.#election?.isLeading ?? true;
-      return [{ labels: {}, value: isLeading ? 1 : 0 }];
-    });
+    meter.gantry_operator_leading.observe(() => [{ labels: {}, value: this.#isLeading ? 1 : 0 }]);
     meter.gantry_operator_events_lost_total.observe(() => {
       return [{ labels: {}, value: this.#events.lost }];
     });

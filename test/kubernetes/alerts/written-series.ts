@@ -12,6 +12,8 @@ export interface Case {
 
 export const cluster = { namespace: 'mq', gantry_cluster: 'orders' };
 export const broker = { ...cluster, component: 'broker', pod: 'orders-broker-0-0' };
+export const job = { namespace: 'mq', job: 'mq/gantry-operator' };
+export const operator = { ...job, component: 'operator', pod: 'gantry-operator-1' };
 export const MiB = 1024 * 1024;
 
 export const series = (name: string, labels: Readonly<Record<string, string>>): string => {

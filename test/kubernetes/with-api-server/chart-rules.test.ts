@@ -21,9 +21,18 @@ import {
   operatorRules,
 } from '../../../operator/monitoring/mod.ts';
 import { root } from '../../../tools/tree.ts';
+import { conditionCases } from '../alerts/condition-series.ts';
 import { replicationCases } from '../alerts/replication-series.ts';
 import { waitingCases } from '../alerts/waiting-series.ts';
-import { broker, type Case, cluster, MiB, series } from '../alerts/written-series.ts';
+import {
+  broker,
+  type Case,
+  cluster,
+  job,
+  MiB,
+  operator,
+  series,
+} from '../alerts/written-series.ts';
 
 const run = promisify(execFile);
 const ruleGroups = [...clusterRules({ namespace: 'mq', name: 'orders' }), ...operatorRules];
@@ -31,8 +40,6 @@ const alerts = alertsIn(ruleGroups);
 
 const nameServer = { ...cluster, component: 'nameserver', pod: 'orders-nameserver-0' };
 const proxy = { ...cluster, component: 'proxy', pod: 'orders-proxy-a' };
-const job = { namespace: 'mq', job: 'mq/gantry-operator' };
-const operator = { ...job, component: 'operator', pod: 'gantry-operator-1' };
 const brokerSets = { ...operator, name: 'brokerset' };
 const secured = { cluster_namespace: 'shop', cluster: 'orders' };
 
@@ -46,6 +53,7 @@ const removal = { ...lagging, cause: 'expired' };
 const cases: Readonly<Record<AlertRule['alert'], Case>> = {
   ...replicationCases,
   ...waitingCases,
+  ...conditionCases,
   GantryBrokerDown: {
     series: { [series('up', broker)]: '1x9 0x60' },
     quietAt: '11m',
@@ -315,19 +323,6 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     quietAt: '13m',
     firesAt: '15m',
     labels: { ...job, name: 'brokerset' },
-  },
-  GantryObjectsStalled: {
-    series: {
-      [series('gantry_operator_stalled_objects', {
-        ...operator,
-        resource: 'brokersets',
-        reason: 'InvalidSpec',
-      })]: '_x9 1x60',
-    },
-    quietAt: '20m',
-    firesAt: '30m',
-    labels: { ...job, resource: 'brokersets', reason: 'InvalidSpec' },
-    value: '1',
   },
   GantryCertificateExpiring: {
     series: {

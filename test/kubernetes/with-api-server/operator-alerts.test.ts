@@ -137,7 +137,13 @@ function topic(name: string, status: object | undefined) {
 async function ordinaryOperator(): Promise<Recording> {
   return new SimulatedOperator({
     objects: 60,
-    status: { tls: { expiresAt: '2100-01-01T00:00:00Z' } },
+    status: {
+      tls: { expiresAt: '2100-01-01T00:00:00Z' },
+      conditions: [
+        { type: 'NeedsAction', status: 'False', reason: 'None' },
+        { type: 'MonitoringApplied', status: 'True', reason: 'Applied' },
+      ],
+    },
   }).pass(40);
 }
 
@@ -170,7 +176,15 @@ const operatorSituations: Readonly<Record<string, () => Promise<Recording>>> = {
     }).pass(30),
   GantryReconcileStuck: () =>
     new SimulatedOperator({ reconcile: () => new Promise(() => undefined) }).pass(5),
-  GantryObjectsStalled: () => {
+  GantryClusterNeedsAction: () => {
+    const held = { type: 'NeedsAction', status: 'True', reason: 'ChangeHeld' };
+    return new SimulatedOperator({ status: { conditions: [held] } }).pass(20);
+  },
+  GantryMonitoringIncomplete: () => {
+    const misspelt = { type: 'MonitoringApplied', status: 'False', reason: 'InvalidAlert' };
+    return new SimulatedOperator({ status: { conditions: [misspelt] } }).pass(20);
+  },
+  GantryObjectNeedsAction: () => {
     const stalled = { type: 'Stalled', status: 'True', reason: 'InvalidSpec' };
     return new SimulatedOperator({ status: { conditions: [stalled] } }).pass(20);
   },

@@ -1,0 +1,45 @@
+/** Written series for the alerts about conditions. In each, another operator leads after a pause. */
+import { type Case, job, operator, series } from './written-series.ts';
+
+const nextLeader = { ...operator, pod: 'gantry-operator-2' };
+const orders = { cluster_namespace: 'shop', cluster: 'orders' };
+const topic = { kind: 'Topic', object_namespace: 'red', name: 'carts' };
+
+const UNTIL_CHANGE = '_x10 1x7 stale';
+const AFTER_CHANGE = '_x19 1x60';
+
+const condition = (labels: Case['labels'], type: string, status: string, reason: string) =>
+  series('gantry_operator_cluster_condition', { ...orders, ...labels, type, status, reason });
+
+export const conditionCases: Readonly<Record<string, Case>> = {
+  GantryClusterNeedsAction: {
+    series: {
+      [condition(operator, 'NeedsAction', 'True', 'ChangeHeld')]: UNTIL_CHANGE,
+      [condition(nextLeader, 'Stalled', 'True', 'InvalidSpec')]: AFTER_CHANGE,
+      [condition({ ...operator, cluster: 'fine' }, 'NeedsAction', 'False', 'None')]: '1x60',
+      [condition({ ...operator, cluster: 'gone' }, 'Stalled', 'True', 'CrashLoop')]: '1x19 stale',
+    },
+    quietAt: '14m',
+    firesAt: '26m',
+    labels: { ...job, ...orders },
+  },
+  GantryObjectNeedsAction: {
+    series: {
+      [series('gantry_operator_object_needs_action', { ...operator, ...topic })]: UNTIL_CHANGE,
+      [series('gantry_operator_object_needs_action', { ...nextLeader, ...topic })]: AFTER_CHANGE,
+    },
+    quietAt: '24m',
+    firesAt: '26m',
+    labels: { ...job, ...topic },
+  },
+  GantryMonitoringIncomplete: {
+    series: {
+      [condition(operator, 'MonitoringApplied', 'True', 'Applied')]: '1x9 stale',
+      [condition(operator, 'MonitoringApplied', 'False', 'InvalidAlert')]: UNTIL_CHANGE,
+      [condition(nextLeader, 'MonitoringApplied', 'False', 'InvalidAlert')]: AFTER_CHANGE,
+    },
+    quietAt: '24m',
+    firesAt: '26m',
+    labels: { ...job, ...orders },
+  },
+};

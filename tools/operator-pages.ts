@@ -185,7 +185,7 @@ function unimplementedTable(rows: (typeof kinds)[KindName]['unimplemented']): re
   );
 }
 
-function reasonTable(type: string, reasons: Readonly<Record<string, string>>): string[] {
+function reasonTable(type: string, reasons: Readonly<Record<string, string>>): readonly string[] {
   const rows = Object.entries(reasons).map(([reason, meaning]) => {
     return [code(reason), meaning, whenPersonIsNeeded(type, reason)];
   });

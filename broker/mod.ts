@@ -2,6 +2,7 @@ export { findUnsupportedParts, hasRocketmqCrashed } from '../store/mod.ts';
 export { backUp, keyIdsOfStore } from './backup/back-up.ts';
 export { bucketOf } from './backup/backups.ts';
 export { listBackups, neededKeyIds } from './backup/catalog.ts';
+export { checkBackup } from './backup/check.ts';
 export { windowsOf } from './backup/coverage.ts';
 export { decryptArchive, encryptArchive } from './backup/encrypted-archive.ts';
 export { HiddenObjects } from './backup/hidden-objects.ts';

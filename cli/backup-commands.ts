@@ -19,6 +19,15 @@ export function addBackups(gantry: Command, outputOption: Option): void {
     .option('--until <time>', 'such as 2030-01-31T12:00:00Z; the whole last backup when left out')
     .option('--keys <file>', 'the key file; encryptionKeyPath of the broker when left out')
     .action(async (flags) => (await import('./commands/backups.ts')).restore(flags));
+  needs(
+    backups.command('check'),
+    new Option('-c, --config-file <file>', 'the broker.conf of a broker of the group'),
+  )
+    .description(
+      "restore a group's newest backup into a scratch folder, read all of it, and remove it; exit code 9 if it is damaged",
+    )
+    .option('--scratch <folder>', 'where the store is made for that time', '.')
+    .action(async (flags) => (await import('./commands/backups.ts')).check(flags));
   withBucket(backups.command('prune'), {})
     .description(
       'remove old backups, if brokers have no right to delete; the last one of each group stays',

@@ -18,7 +18,10 @@ export const exitCodes = {
   Locked: { code: 6, doc: 'Another process uses the store.' },
   NewerFormat: { code: 7, doc: 'A newer version wrote the store.' },
   WrongIdentity: { code: 8, doc: 'The store belongs to another broker.' },
-  CorruptStore: { code: 9, doc: 'The store is damaged in a way that recovery cannot mend.' },
+  CorruptStore: {
+    code: 9,
+    doc: 'The store is damaged in a way that recovery cannot mend, or a checked backup is damaged.',
+  },
   NotReady: { code: 10, doc: 'It did not become ready, or fewer messages came, in time.' },
   Unreachable: { code: 11, doc: 'No name server, broker or Kubernetes could be reached.' },
   Rejected: { code: 12, doc: 'A server answered with an error.' },

@@ -447,6 +447,16 @@ spec:
                       type: string
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
                       maxLength: 40
+                    check:
+                      type: object
+                      properties:
+                        every:
+                          type: string
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          maxLength: 253
                   required:
                     - s3
                 restore:
@@ -1750,6 +1760,25 @@ spec:
                           - lastAt
                           - restorableFrom
                           - lastBytes
+                      backupCheck:
+                        type: object
+                        properties:
+                          at:
+                            type: string
+                            format: date-time
+                            maxLength: 40
+                          result:
+                            type: string
+                            enum:
+                              - Passed
+                              - Damaged
+                              - NotRun
+                          message:
+                            type: string
+                            maxLength: 1024
+                        required:
+                          - at
+                          - result
                       restore:
                         type: string
                         enum:
@@ -2423,6 +2452,19 @@ spec:
                       description: A backup is taken at this time, or at once if it is past and no backup is newer.
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
                       maxLength: 40
+                    check:
+                      type: object
+                      description: Restores each group's newest backup into a scratch pod, and reads it.
+                      properties:
+                        every:
+                          type: string
+                          description: How often; 24h when left out.
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          description: Class of the scratch volume; the brokers' when left out.
+                          maxLength: 253
                   required:
                     - s3
                 restore:
@@ -3949,6 +3991,29 @@ spec:
                           - lastAt
                           - restorableFrom
                           - lastBytes
+                      backupCheck:
+                        type: object
+                        description: The last check of the backups.
+                        properties:
+                          at:
+                            type: string
+                            description: When it ended.
+                            format: date-time
+                            maxLength: 40
+                          result:
+                            type: string
+                            description: Damaged stays until a check passes.
+                            enum:
+                              - Passed
+                              - Damaged
+                              - NotRun
+                          message:
+                            type: string
+                            description: Why it did not pass.
+                            maxLength: 1024
+                        required:
+                          - at
+                          - result
                       restore:
                         type: string
                         description: "With `restore`, for the first groups. Skipped: it had volumes already."

@@ -818,6 +818,16 @@ spec:
                       type: string
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
                       maxLength: 40
+                    check:
+                      type: object
+                      properties:
+                        every:
+                          type: string
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          maxLength: 253
                   required:
                     - s3
                 restore:
@@ -2747,6 +2757,16 @@ spec:
                             type: string
                             pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
                             maxLength: 40
+                          check:
+                            type: object
+                            properties:
+                              every:
+                                type: string
+                                pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                                maxLength: 32
+                              storageClassName:
+                                type: string
+                                maxLength: 253
                       restore:
                         type: object
                         properties:
@@ -4911,6 +4931,19 @@ spec:
                       description: A backup is taken at this time, or at once if it is past and no backup is newer.
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
                       maxLength: 40
+                    check:
+                      type: object
+                      description: Restores each group's newest backup into a scratch pod, and reads it.
+                      properties:
+                        every:
+                          type: string
+                          description: How often; 24h when left out.
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        storageClassName:
+                          type: string
+                          description: Class of the scratch volume; the brokers' when left out.
+                          maxLength: 253
                   required:
                     - s3
                 restore:
@@ -6969,6 +7002,16 @@ spec:
                             type: string
                             pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
                             maxLength: 40
+                          check:
+                            type: object
+                            properties:
+                              every:
+                                type: string
+                                pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                                maxLength: 32
+                              storageClassName:
+                                type: string
+                                maxLength: 253
                       restore:
                         type: object
                         description: The backups that the first groups begin with. It cannot be added later. Its fields are described at BrokerSet.spec.restore.

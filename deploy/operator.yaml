@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 02f0e365ec6ebaa0
-# text 286786451bab8a24
+# chart 780cc600f3d63c40
+# text 7ac1df7e223cb4f1
 ---
 apiVersion: v1
 kind: Namespace
@@ -111,18 +111,8 @@ rules:
   - apiGroups:
       - ""
     resources:
-      - persistentvolumeclaims
-      - pods
-    verbs:
-      - get
-      - list
-      - watch
-      - patch
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - configmaps
+      - pods
       - serviceaccounts
       - services
     verbs:
@@ -151,6 +141,16 @@ rules:
       - list
       - watch
       - create
+      - patch
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - persistentvolumeclaims
+    verbs:
+      - get
+      - list
+      - watch
       - patch
       - delete
   - apiGroups:

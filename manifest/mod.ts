@@ -75,6 +75,7 @@ export { findTokenSubject, hasPassword, type User, userName } from './kinds/user
 export { LOSING_KEYS } from './losses/config-keys.ts';
 export type { Loss } from './losses/decision.ts';
 export { decisions, findLosses, losingFieldsOf, losingPathsOf } from './losses/losses.ts';
+export { BACKUP_CHECK, backupCheckPod, CHECK_SECONDS_MAX } from './objects/backup-check.ts';
 export {
   BROKER_FILE,
   brokerAccount,
@@ -188,7 +189,7 @@ export { check, withDefaults } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
 export type { TransitionRule } from './schema/rule.ts';
-export type { BackupSummary, GroupBackup, GroupRestore } from './status/backup.ts';
+export type { BackupCheck, BackupSummary, GroupBackup, GroupRestore } from './status/backup.ts';
 export {
   type BrokerSetStatus,
   EVICTIONS_MAX,

@@ -39,6 +39,10 @@ export const operatorMetrics = {
     'When the certificate of the servers of a cluster, or its authority, expires.',
     ['cluster_namespace', 'cluster'],
   ),
+  gantry_operator_backup_check_timestamp_seconds: gauge(
+    'When the last check of the backups of a broker group ended, with its result: `Passed`, `Damaged` or `NotRun`.',
+    ['cluster_namespace', 'cluster', 'group', 'result'],
+  ),
   gantry_operator_lists_total: counter('Whole lists read.', ['resource']),
   gantry_operator_watches_total: counter('Watches begun.', ['resource']),
   gantry_operator_watch_restarts_total: counter('Watches that were interrupted.', [

@@ -1,3 +1,4 @@
+export { DAMAGED_EXIT } from './backup/check/outcome.ts';
 export type { Operator, OperatorOptions } from './main.ts';
 export { type OperatorConfig, operatorSchema } from './options.ts';
 export { startOperator } from './start.ts';

@@ -1,8 +1,12 @@
 /** The exit codes of pods have the meaning that the operator gives them. */
 import { expect, test } from 'vitest';
 import { exitCodes } from '../command/mod.ts';
-import { WRONG_IDENTITY } from '../operator/mod.ts';
+import { DAMAGED_EXIT, WRONG_IDENTITY } from '../operator/mod.ts';
 
 test('the operator knows what a broker ends with whose store belongs to another one', () => {
   expect(exitCodes.WrongIdentity.code).toBe(WRONG_IDENTITY);
+});
+
+test('the operator knows what a check ends with whose backup is damaged', () => {
+  expect(exitCodes.CorruptStore.code).toBe(DAMAGED_EXIT);
 });

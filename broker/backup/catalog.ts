@@ -233,10 +233,17 @@ export function isIntact(
 
 export function unusableObject(key: string, bytes: Buffer | undefined): StoreError {
   const state = bytes === undefined ? 'is missing' : 'is damaged: its checksum does not match';
-  return new StoreError(
-    'Backup',
-    `the object ${key} ${state}. Put it back, or choose another time`,
-  );
+  return new DamagedBackup(`the object ${key} ${state}`);
+}
+
+/** The bucket has answered, and what it has cannot be restored. */
+export class DamagedBackup extends StoreError {
+  readonly damage: string;
+
+  constructor(damage: string) {
+    super('Backup', `${damage}. Put it back, or choose another time`);
+    this.damage = damage;
+  }
 }
 
 export function folderOf(

@@ -6,9 +6,10 @@
 import type { Bucket } from '../../bucket/mod.ts';
 import { viewOf } from '../../protocol/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
-import { ScannedRecord, StoreError } from '../../store/mod.ts';
+import { ScannedRecord } from '../../store/mod.ts';
 import {
   beginSum,
+  DamagedBackup,
   linkOf,
   listParts,
   offsetName,
@@ -96,9 +97,8 @@ function chainOf(stored: readonly StoredPart[], { base, top }: Span): StoredPart
   for (let [link, end] = [top.head, top.end]; end > base.start;) {
     const part = byLink.get(link);
     if (part?.end !== end || part.start >= end) {
-      throw new StoreError(
-        'Backup',
-        `an object is missing: the part of the log that ends at ${offsetName(end)}. Put it back, or choose another time`,
+      throw new DamagedBackup(
+        `an object is missing: the part of the log that ends at ${offsetName(end)}`,
       );
     }
     chain.push(part);

@@ -21,6 +21,7 @@ import { storeOptions } from '../storing/store-options.ts';
 import { bucketOf, type OpenBucket, originOf } from './backups.ts';
 import {
   type Backup,
+  DamagedBackup,
   listBackups,
   type Manifest,
   requireManifest,
@@ -155,7 +156,7 @@ function requireTierOptions(config: BrokerConfig, { tierFolder }: Manifest): voi
   );
 }
 
-async function makeStore(
+export async function makeStore(
   runtime: Runtime,
   config: BrokerConfig,
   { bucket, keys }: { readonly bucket: Bucket; readonly keys: KeyFile },
@@ -191,7 +192,7 @@ async function buildQueues(
 ): Promise<void> {
   await using store = await openStore(runtime, config, folder);
   if (store.writtenEnd >= end) return;
-  throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
+  throw new DamagedBackup(`the restored log ends at ${store.writtenEnd}, expected ${end}`);
 }
 
 /** Builds the compacted queues in a separate store, because importing them needs an empty log. */
@@ -213,7 +214,11 @@ async function restoreCompacted(
   runtime.disk.syncFolder(folder);
 }
 
-function openStore(runtime: Runtime, config: BrokerConfig, folder: string): Promise<MessageStore> {
+export function openStore(
+  runtime: Runtime,
+  config: BrokerConfig,
+  folder: string,
+): Promise<MessageStore> {
   const host = { address: parseIp(config.storeHostAddress), port: config.listenPort };
   const { owner: _owner, ...options } = storeOptions(config, host, runtime.disk.memoryBytes);
   const commitLogFolder = `${folder}/commitlog`;

@@ -1,7 +1,8 @@
-/** `gantry backups list`, `restore` and `prune`: the backups in a bucket. */
+/** `gantry backups list`, `restore`, `check` and `prune`: the backups in a bucket. */
 import { resolve } from 'node:path';
 import {
   brokerSchema,
+  checkBackup,
   listBackups,
   neededKeyIds,
   removeExpired,
@@ -36,6 +37,11 @@ interface RestoreFlags extends BucketFlags {
   readonly id?: string;
   readonly until?: string;
   readonly keys?: string;
+}
+
+interface CheckFlags {
+  readonly configFile: string;
+  readonly scratch: string;
 }
 
 interface PruneFlags extends BucketFlags {
@@ -95,6 +101,16 @@ export async function restore(flags: RestoreFlags): Promise<void> {
   print(
     `They have the age that they had then, and expire at ${config.fileReservedTime} hours. To keep them that long from now, set retentionStartsAt=${now} on all brokers of the group.`,
   );
+}
+
+export async function check({ configFile: file, scratch }: CheckFlags): Promise<void> {
+  const { config } = configuration(brokerSchema, { file, assignments: [] });
+  const runtime = nodeRuntime();
+  const open = (settings: BucketSettings) => openBucket(runtime, settings);
+  const checked = await checkBackup(runtime, config, { open, scratch: resolve(scratch) });
+  const { time, logBytes, tieredObjects } = checked;
+  const tiered = tieredObjects > 0 ? `, and ${tieredObjects} tiered objects` : '';
+  print(`The backup of ${config.brokerName} from ${time} is whole: ${logBytes} bytes${tiered}.`);
 }
 
 export async function prune(flags: PruneFlags): Promise<void> {

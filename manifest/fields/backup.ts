@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import type { TransitionRule, UnimplementedField } from '../schema/rule.ts';
-import { dnsLabel, integer } from '../schema/scalars.ts';
+import { dnsLabel, duration, integer } from '../schema/scalars.ts';
 import { s3Block, text } from './bucket.ts';
 
 const time = (description: string) =>
@@ -11,6 +11,22 @@ const time = (description: string) =>
     'a time such as 2030-01-31T12:00:00Z',
     description,
     40,
+  );
+
+const checkBlock = () =>
+  Type.Optional(
+    block(
+      {
+        every: Type.Optional(duration({ description: 'How often; 24h when left out.' })),
+        storageClassName: Type.Optional(
+          Type.String({
+            maxLength: 253,
+            description: "Class of the scratch volume; the brokers' when left out.",
+          }),
+        ),
+      },
+      { description: "Restores each group's newest backup into a scratch pod, and reads it." },
+    ),
   );
 
 export const backupBlock = () =>
@@ -41,6 +57,7 @@ export const backupBlock = () =>
         requestedAt: Type.Optional(
           time('A backup is taken at this time, or at once if it is past and no backup is newer.'),
         ),
+        check: checkBlock(),
       },
       { description: 'Scheduled backups of every broker group. Left out, there are none.' },
     ),

@@ -147,6 +147,7 @@ export const buckets: Decisions = {
         before === false ? told(before, now, 'expired backups are deleted') : undefined,
       suspend: turnedOn('no more backups are taken'),
       ...harmless('schedule', 'requestedAt'),
+      check: fields(harmless('every', 'storageClassName'), 'damaged backups are no longer noticed'),
     },
     'no more backups are taken',
   ),

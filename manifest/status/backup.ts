@@ -15,12 +15,24 @@ const groupBackup = block(
   { description: 'Present when the group has a backup.' },
 );
 
+const backupCheck = block(
+  {
+    at: time({ description: 'When it ended.' }),
+    result: oneOf(['Passed', 'Damaged', 'NotRun'], {
+      description: 'Damaged stays until a check passes.',
+    }),
+    message: text('Why it did not pass.', 1024),
+  },
+  { description: 'The last check of the backups.' },
+);
+
 const groupRestore = oneOf(['Restoring', 'Restored', 'Skipped'], {
   description: 'With `restore`, for the first groups. Skipped: it had volumes already.',
 });
 
 export const groupBackupFields = {
   backup: Type.Optional(groupBackup),
+  backupCheck: Type.Optional(backupCheck),
   restore: Type.Optional(groupRestore),
 };
 
@@ -38,5 +50,6 @@ const summary = block(
 export const backupSummary = () => Type.Optional(summary);
 
 export type GroupBackup = Static<typeof groupBackup>;
+export type BackupCheck = Static<typeof backupCheck>;
 export type GroupRestore = Static<typeof groupRestore>;
 export type BackupSummary = Static<typeof summary>;

@@ -1,7 +1,7 @@
 /**
  * Every condition that the operator writes into a status, with all of its reasons. Using any other type
  * or reason is a compile error. `Reconciling`, `Stalled`, `ChangeHeld`, `UpgradePending`, `DiskFilling` and
- * `MessagesRemoved` exist only while they are true, as in kstatus. `BackedUp`, `Restored`, `Tiered` and
+ * `MessagesRemoved` exist only while they are true, as in kstatus. `BackedUp`, `BackupChecked`, `Restored`, `Tiered` and
  * `StandbyReady` exist only if the spec uses their feature. All others always exist, with status Unknown
  * if necessary.
  */
@@ -344,6 +344,17 @@ export const conditionTypes = {
       Failed: 'The last attempt failed; the message says why. Brokers try again by themselves.',
       Overdue: 'A backup has been due for more than half an hour.',
       Unknown: 'No broker of a group has read the bucket yet.',
+    },
+  },
+  BackupChecked: {
+    doc: 'With `backup.check`: whether the newest backup of every group could be restored at its last check.',
+    isAsked: true,
+    needsPerson: { Damaged: 'atOnce', NotRun: 'ifLasting' },
+    reasons: {
+      Passed: 'It could, and every record was whole.',
+      Damaged: 'It could not; the message names the object or record.',
+      NotRun: 'The check could not run; the message says why. It is tried again.',
+      Pending: 'A group has not been checked yet.',
     },
   },
   Tiered: {

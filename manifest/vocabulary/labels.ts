@@ -13,7 +13,7 @@ export const labels = {
   instance: { name: 'app.kubernetes.io/instance', doc: 'Name of the component.' },
   component: {
     name: 'app.kubernetes.io/component',
-    doc: '`nameserver`, `controller`, `broker`, `proxy` or `dashboard`.',
+    doc: '`nameserver`, `controller`, `broker`, `proxy`, `dashboard` or `backup-check`.',
   },
   partOf: { name: 'app.kubernetes.io/part-of', doc: 'Always `gantry`.' },
   version: { name: 'app.kubernetes.io/version', doc: 'Version of Gantry that it runs.' },

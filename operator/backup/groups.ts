@@ -7,6 +7,7 @@
  * empty broker is elected. Later, an empty volume is filled from the group, not from the bucket.
  */
 import {
+  type BackupCheck,
   type BrokerSetSpec,
   type BrokerSetStatus,
   backupProperties,
@@ -30,6 +31,8 @@ export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 
   })[];
   /** Absent if the set has neither `backup` nor `restore`. */
   readonly bucket?: GroupBucket;
+  /** The last check of its backups; absent without `backup.check`. */
+  readonly backupCheck?: BackupCheck;
 }
 
 export interface GroupBucket {

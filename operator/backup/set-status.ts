@@ -7,6 +7,7 @@ import type {
   StatedCondition,
 } from '../../manifest/mod.ts';
 import type { Condition } from '../kube/mod.ts';
+import { checkedOf } from './check/report.ts';
 import { type Group, holdsMessages } from './groups.ts';
 import { summaryOf, worstOf } from './summary.ts';
 
@@ -25,10 +26,15 @@ interface ObservedSet {
 export function groupBackupStatus(
   group: Group,
   { brokerSet }: Pick<ObservedSet, 'brokerSet'>,
-): Pick<GroupStatus, 'backup' | 'restore'> {
+): Pick<GroupStatus, 'backup' | 'backupCheck' | 'restore'> {
   const backup = brokerSet.spec.backup && backupOf(group);
   const restore = group.bucket?.restore;
-  return { ...(backup && { backup }), ...(restore && { restore }) };
+  const { backupCheck } = group;
+  return {
+    ...(backup && { backup }),
+    ...(backupCheck && { backupCheck }),
+    ...(restore && { restore }),
+  };
 }
 
 export function setBackupStatus({ brokerSet, groups }: ObservedSet): { backup?: BackupSummary } {
@@ -46,7 +52,8 @@ export function backupConditions(set: ObservedSet): StatedCondition[] {
     backup && worstOf(groups.filter(holdsMessages).map((group) => backedUpOf(group, nowMs)));
   const restored =
     restore && (worstOf([...wanted.flatMap(restoredOf), ...leftOutOf(set)]) ?? NOTHING_RESTORED);
-  return [backedUp, restored].filter((condition) => condition !== undefined);
+  const checked = backup?.check && worstOf(groups.filter(holdsMessages).map(checkedOf));
+  return [backedUp, checked, restored].filter((condition) => condition !== undefined);
 }
 
 function factsOf({ brokers }: Group) {

@@ -7,21 +7,25 @@ import {
 } from '../../manifest/mod.ts';
 import type { Condition } from '../kube/mod.ts';
 
-const TYPES = ['BackedUp', 'Restored', 'Tiered'] as const;
+const TYPES = ['BackedUp', 'BackupChecked', 'Restored', 'Tiered'] as const;
 type Type = (typeof TYPES)[number];
 
-const WORST_FIRST: readonly (ReasonOf<'BackedUp'> | ReasonOf<'Restored'> | ReasonOf<'Tiered'>)[] = [
+const WORST_FIRST: readonly { [T in Type]: ReasonOf<T> }[Type][] = [
+  'Damaged',
   'Failed',
+  'NotRun',
   'Overdue',
   'Skipped',
   'Restoring',
   'NoBackupYet',
+  'Pending',
   'Unknown',
   'Off',
   'Gap',
   'Partial',
   'Current',
   'Done',
+  'Passed',
 ];
 const MESSAGE_CHARACTERS_MAX = 32_768;
 

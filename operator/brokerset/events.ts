@@ -1,5 +1,6 @@
 /** Derives the events that are specific to broker sets by comparing two statuses. Pure. */
 import type { BrokerSetStatus, GroupStatus } from '../../manifest/mod.ts';
+import { checkEvents } from '../backup/check/report.ts';
 import type { Report } from '../workload/events.ts';
 import { isNew } from '../workload/unit.ts';
 import { openedGroups } from './scaling/new-groups.ts';
@@ -22,6 +23,7 @@ export function eventsOf(before: BrokerSetStatus | undefined, after: BrokerSetSt
     ...each('ScaledOut', opened),
     ...each('MasterChanged', masters),
     ...each('HistoryKept', histories),
+    ...checkEvents(before, after),
     ...each('Suspended', hasStopped ? ['all pods are stopped'] : []),
   ];
 }

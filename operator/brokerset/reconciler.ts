@@ -8,6 +8,7 @@ import {
   type KeyTable,
   readObject,
 } from '../../manifest/mod.ts';
+import { keepChecks } from '../backup/check/keep.ts';
 import {
   type Context,
   type Follow,
@@ -60,6 +61,7 @@ export function brokerSetReconciler(keys: KeyTable, images = 'gantry'): Reconcil
       resources.configMaps,
       resources.disruptionBudgets,
       resources.serviceAccounts,
+      resources.pods,
     ],
     follows: FOLLOWS,
     reconcile: (object, context) => reconcile(object, context, { keys, images }),
@@ -115,10 +117,10 @@ async function reconcile(
     if (!pass.plan.isPaused) for (const { metadata } of desired) applied.add(metadata.name);
     return desired;
   };
-  const observeSet: typeof observe = async (...given) => ({
-    ...(await observe(...given)),
-    skipsDrain,
-  });
+  const observeSet: typeof observe = async (...given) => {
+    const observed = await observe(...given);
+    return { ...observed, groups: await keepChecks(observed.groups, ...given), skipsDrain };
+  };
   try {
     return await reconcileWorkload(
       { ...kind, objects, observe: observeSet },

@@ -66,6 +66,19 @@ export const operatorAlerts: readonly AlertRule[] = [
       '`kubectl describe rmq` says why no new certificate is in use. Renew the Secret that `tls.issuer` names, or look at the Certificate of cert-manager. A paused cluster gets no new certificate.',
   },
   {
+    alert: 'GantryBackupCheckFailed',
+    severity: 'warning',
+    expr: 'max by (namespace, job, cluster_namespace, cluster, group, result) (gantry_operator_backup_check_timestamp_seconds{result!="Passed"}) > 0',
+    // A check that could not run is repeated once before the alert fires.
+    for: '30m',
+    summary:
+      'The backup of {{ $labels.cluster_namespace }}/{{ $labels.group }} has not passed its check: {{ $labels.result }}.',
+    description:
+      'With `Damaged`, the newest backup of the group cannot be restored. With `NotRun`, nobody knows whether it can.',
+    action:
+      'The condition `BackupChecked` in `kubectl describe rmq` names the damaged object, or says why the check could not run. See [check the backups](../guides/backup.md#check-them).',
+  },
+  {
     alert: 'GantryOperatorBehind',
     severity: 'warning',
     expr: `max by (namespace, job, name) (workqueue_depth{component="operator"}) > ${THRESHOLD}`,

@@ -7,13 +7,15 @@ interface Waiting {
   readonly message?: string;
 }
 
+export interface ContainerEnd {
+  readonly reason?: string;
+  readonly message?: string;
+  readonly exitCode?: number;
+}
+
 interface ContainerState {
   readonly waiting?: Waiting;
-  readonly terminated?: {
-    readonly reason?: string;
-    readonly message?: string;
-    readonly exitCode?: number;
-  };
+  readonly terminated?: ContainerEnd;
 }
 
 export interface LivePod extends KubeObject {
@@ -32,6 +34,7 @@ export interface LivePod extends KubeObject {
       readonly lastTransitionTime?: string;
     }[];
     readonly containerStatuses?: readonly {
+      readonly name?: string;
       readonly restartCount?: number;
       readonly state?: ContainerState;
       readonly lastState?: ContainerState;

@@ -5,6 +5,7 @@ import { type ClaimFacts, isMoving } from './claim-facts.ts';
 
 interface StorageClass extends KubeObject {
   readonly allowVolumeExpansion?: boolean;
+  readonly reclaimPolicy?: string;
 }
 
 type Asking = Pick<Context, 'client'>;
@@ -19,6 +20,12 @@ export async function findExpandable(
   return found === undefined || found === 'Unknown'
     ? undefined
     : found.allowVolumeExpansion === true;
+}
+
+/** Whether the volumes of the class are known to outlive their claims. */
+export async function keepsVolumes(context: Asking, name: string): Promise<boolean> {
+  const found = await findClass(context, name);
+  return typeof found === 'object' && found.reclaimPolicy === 'Retain';
 }
 
 /** Adds `isClassMissing`, for the storage class that the claim waits for or has to move to. */

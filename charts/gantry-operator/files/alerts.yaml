@@ -17,6 +17,7 @@ GantryCertificateExpiring:
   expr: min by (namespace, job, cluster_namespace, cluster)
     (gantry_operator_certificate_expiry_timestamp_seconds) - time() < $threshold
     * 86400
+GantryBackupCheckFailed: {}
 GantryOperatorBehind:
   expr: max by (namespace, job, name) (workqueue_depth{component="operator"}) >
     $threshold

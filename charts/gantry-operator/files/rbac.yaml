@@ -86,18 +86,8 @@ watched:
   - apiGroups:
       - ""
     resources:
-      - persistentvolumeclaims
-      - pods
-    verbs:
-      - get
-      - list
-      - watch
-      - patch
-      - delete
-  - apiGroups:
-      - ""
-    resources:
       - configmaps
+      - pods
       - serviceaccounts
       - services
     verbs:
@@ -126,6 +116,16 @@ watched:
       - list
       - watch
       - create
+      - patch
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - persistentvolumeclaims
+    verbs:
+      - get
+      - list
+      - watch
       - patch
       - delete
   - apiGroups:

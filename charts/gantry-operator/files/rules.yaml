@@ -108,6 +108,19 @@ groups:
             that verify them cannot connect.
           runbook: docs/reference/alerts.md#gantrycertificateexpiring
           runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantrycertificateexpiring
+      - alert: GantryBackupCheckFailed
+        expr: max by (namespace, job, cluster_namespace, cluster, group, result)
+          (gantry_operator_backup_check_timestamp_seconds{result!="Passed"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backup of {{ $labels.cluster_namespace }}/{{ $labels.group }} has
+            not passed its check: {{ $labels.result }}."
+          description: With `Damaged`, the newest backup of the group cannot be restored.
+            With `NotRun`, nobody knows whether it can.
+          runbook: docs/reference/alerts.md#gantrybackupcheckfailed
+          runbook_url: http://127.0.0.1:4173/docs/reference/alerts.html#gantrybackupcheckfailed
       - alert: GantryOperatorBehind
         expr: max by (namespace, job, name) (workqueue_depth{component="operator"}) > 50
         for: 15m

@@ -481,18 +481,8 @@ spec:
             - apiGroups:
                 - ""
               resources:
-                - persistentvolumeclaims
-                - pods
-              verbs:
-                - get
-                - list
-                - watch
-                - patch
-                - delete
-            - apiGroups:
-                - ""
-              resources:
                 - configmaps
+                - pods
                 - serviceaccounts
                 - services
               verbs:
@@ -521,6 +511,16 @@ spec:
                 - list
                 - watch
                 - create
+                - patch
+                - delete
+            - apiGroups:
+                - ""
+              resources:
+                - persistentvolumeclaims
+              verbs:
+                - get
+                - list
+                - watch
                 - patch
                 - delete
             - apiGroups:

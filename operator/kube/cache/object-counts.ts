@@ -1,10 +1,12 @@
 /** Counts the objects of a kind by their status, for metrics. Pure. */
+import { CLUSTER_LABEL, type GroupStatus } from '../../../manifest/mod.ts';
 import type { Condition } from '../objects/conditions.ts';
 import type { KubeObject } from '../objects/object.ts';
 
 interface Shown {
   readonly phase?: string;
   readonly tls?: { readonly expiresAt?: string };
+  readonly groupStatus?: readonly GroupStatus[];
   readonly conditions?: readonly Condition[];
 }
 
@@ -32,6 +34,18 @@ export function certificateExpiries(clusters: readonly KubeObject[]) {
     return [
       { labels: { cluster_namespace: namespace, cluster }, value: Date.parse(expiresAt) / 1000 },
     ];
+  });
+}
+
+export function backupChecks(sets: readonly KubeObject[]) {
+  return sets.flatMap((set) => {
+    const { name, namespace = '', labels } = set.metadata;
+    const cluster = { cluster_namespace: namespace, cluster: labels?.[CLUSTER_LABEL] ?? name };
+    return (statusOf(set).groupStatus ?? []).flatMap(({ name: group, backupCheck }) => {
+      if (backupCheck === undefined) return [];
+      const { at, result } = backupCheck;
+      return [{ labels: { ...cluster, group, result }, value: Date.parse(at) / 1000 }];
+    });
   });
 }
 

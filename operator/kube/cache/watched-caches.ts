@@ -7,7 +7,7 @@ import type { OperatorMeter } from '../../metrics.ts';
 import type { KubeObject } from '../objects/object.ts';
 import { type Resource, resources } from '../objects/resources.ts';
 import type { Cache, Caches } from './caches.ts';
-import { certificateExpiries, countPhases, countStalled } from './object-counts.ts';
+import { backupChecks, certificateExpiries, countPhases, countStalled } from './object-counts.ts';
 import { Reflector, type ReflectorHooks, type ReflectorParts } from './reflector.ts';
 import { ALL, type Scope, Store } from './store.ts';
 
@@ -88,6 +88,9 @@ export class WatchedCaches implements Caches {
     meter.gantry_operator_stalled_objects.observe(() => each('reason', countStalled));
     meter.gantry_operator_certificate_expiry_timestamp_seconds.observe(() =>
       certificateExpiries(this.findStore(resources.rocketMQClusters)?.all() ?? []),
+    );
+    meter.gantry_operator_backup_check_timestamp_seconds.observe(() =>
+      backupChecks(this.findStore(resources.brokerSets)?.all() ?? []),
     );
   }
 

@@ -84,7 +84,7 @@ export const resources = {
     apiVersion: 'v1',
     kind: 'Pod',
     plural: 'pods',
-    verbs: [...watching, 'patch', 'delete'],
+    verbs: owning,
   },
   services: { ...MANAGED, apiVersion: 'v1', kind: 'Service', plural: 'services', verbs: owning },
   configMaps: {

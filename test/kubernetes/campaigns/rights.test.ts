@@ -31,6 +31,8 @@ const UNUSUAL = [
   'get namespaces',
   'get nodes',
   'get pods',
+  // For the check of backups.
+  'create pods',
   // For volumes that are lost or move.
   'list nodes',
   'get persistentvolumes',

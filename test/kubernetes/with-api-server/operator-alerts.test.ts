@@ -82,7 +82,7 @@ class SimulatedOperator {
     const options = {
       reconcilers: [reconciler],
       namespaces: [],
-      watched: [topics, resources.rocketMQClusters],
+      watched: [topics, resources.rocketMQClusters, resources.brokerSets],
       selector: () => true,
       concurrency: 2,
       lease: ways.needsLease === true ? LEASE : undefined,
@@ -190,6 +190,11 @@ const operatorSituations: Readonly<Record<string, () => Promise<Recording>>> = {
   },
   GantryCertificateExpiring: () =>
     new SimulatedOperator({ status: { tls: { expiresAt: '1970-01-10T00:00:00Z' } } }).pass(20),
+  GantryBackupCheckFailed: () => {
+    const backupCheck = { at: '2026-01-01T00:00:00Z', result: 'Damaged' };
+    const status = { groupStatus: [{ name: 'main-0', backupCheck }] };
+    return new SimulatedOperator({ status }).pass(35);
+  },
   GantryOperatorBehind: () =>
     new SimulatedOperator({
       objects: 300,
